@@ -29,6 +29,7 @@ builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (a
 #if !OLDER
     .AddTasks<Sequences.Counter>().AddWorkflows<Sequences>()
 #endif
+    .AddTasks<JobLoad.Handlers>()
     .AddTask("load:noop", static () => Task.FromResult(1));
 using var host = builder.Build();
 await host.StartAsync();
@@ -36,16 +37,17 @@ var own = host.Services.GetRequiredService<SwimClient>();
 var address = host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0];
 await Rounds.ServeAsync($"{address}", (work, number) => RunAsync(own, work, number));
 
-static async Task RunAsync(SwimClient client, string work, int number)
-{
-#if !OLDER
-    if (work is not ("job" or "dag"))
-    {
-        await Sequences.RunAsync(client, work, number);
-        return;
-    }
+static Task RunAsync(SwimClient client, string work, int number) => work is "job" or "dag"
+    ? RunDocumentAsync(client, work, number)
+    : JobLoad.Start(client, work, number)
+#if OLDER
+        ?? throw new ArgumentException($"There is no work '{work}'.", nameof(work));
+#else
+        ?? Sequences.RunAsync(client, work, number);
 #endif
 
+static async Task RunDocumentAsync(SwimClient client, string work, int number)
+{
     var request = new SubmitWorkflowRequest { Document = work == "job" ? Job : Dag, InputJson = $$"""{"i":{{number}}}""" };
     var ended = await client.RunAsync(request);
     if (ended.State != WorkflowState.Succeeded) throw new InvalidOperationException($"A workflow ended as {ended.State}.");

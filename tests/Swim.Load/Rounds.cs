@@ -8,9 +8,12 @@ namespace Swim.Load;
 /// <summary>
 /// Runs rounds of load as its standard input asks. A line <c>WORK IN_FLIGHT SECONDS</c> is answered by a line of JSON. Each caller begins
 /// its next workflow when it has seen the end of its last. With 0 seconds it runs one, and the growth of the live heap is measured.
+/// <c>WORK+OTHER</c> measures the first work while 64 further callers run the other.
 /// </summary>
 internal static class Rounds
 {
+    private const int BackgroundCallers = 64;
+
     private static int _last;
 
     /// <summary>Says <c>ready</c> and <paramref name="address"/>, and serves until the input ends.</summary>
@@ -23,7 +26,11 @@ internal static class Rounds
             var words = line.Split(' ');
             var inFlight = int.Parse(words[1], CultureInfo.InvariantCulture);
             var length = TimeSpan.FromSeconds(double.Parse(words[2], CultureInfo.InvariantCulture));
-            Console.WriteLine(await RunAsync(number => runOne(words[0], number), inFlight, length));
+            var works = words[0].Split('+');
+            var background = works is [_, var other] ? RunAsync(number => runOne(other, number), BackgroundCallers, length) : null;
+            var answer = await RunAsync(number => runOne(works[0], number), inFlight, length);
+            if (background is not null) await background;
+            Console.WriteLine(answer);
         }
     }
 
@@ -44,6 +51,7 @@ internal static class Rounds
             seconds,
             p50Ms = times.ElementAtOrDefault(times.Length / 2),
             p99Ms = times.ElementAtOrDefault((int)(times.Length * 0.99)),
+            maxMs = times[^1],
             compilingSeconds = (JitInfo.GetCompilationTime() - compiled).TotalSeconds,
             pausedSeconds = (GC.GetTotalPauseDuration() - paused).TotalSeconds,
             allocatedBytes = GC.GetTotalAllocatedBytes() - allocated,

@@ -12,6 +12,7 @@ namespace Swim.Core.Api;
 internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable runs, JournalAgreement agreement)
 {
     private const int CauseBytesMax = 512;
+    private const int LooksPerTick = 2_048;
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan NoticePeriod = TimeSpan.FromHours(1);
 
@@ -20,6 +21,8 @@ internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable ru
 
     private readonly Dictionary<string, long> _noticeTicks = [];
     private Dictionary<WorkflowId, (int Generation, TaskFailure Why)> _failing = [];
+    private readonly SortedSet<WorkflowId> _suspects = [];
+    private WorkflowId _next;
     private long _lookTicks = long.MinValue;
 
     public MethodHealth Health { get; private set; }
@@ -28,11 +31,13 @@ internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable ru
     public void Tend()
     {
         if (call.Now.Ticks < _lookTicks || (runs.OpenMethods.Count == 0 && _failing.Count == 0 && Health == default)) return;
+        if (!LookAtNext()) return;
         _lookTicks = call.Now.After(LookPeriod + (runs.OpenMethods.Count * PeriodPerRun));
-        var planned = runs.OpenMethods.Select(store.Find).OfType<WorkflowCells>().Where(root => root.IsOpen && call.Plans(root)).ToList();
+        var planned = PlannedOf(_suspects).ToList();
+        _suspects.Clear();
         var stalled = agreement.Stalled.Where(static root => root.IsOpen).ToList();
         var blocked = FindBlocked(planned);
-        var large = planned.FindAll(static root => root.Method!.JournalIfRead is { } journal && MethodWords.IsLarge(journal));
+        var large = planned.FindAll(IsLarge);
         string?[] reports =
         [
             Report("wait for a quorum", stalled, agreement.WhyStalled),
@@ -42,6 +47,21 @@ internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable ru
         var text = string.Join(' ', reports.OfType<string>());
         Health = new MethodHealth(stalled.Count, blocked.Count, large.Count, text.Length == 0 ? null : text);
     }
+
+    // Returns true once it has been through all runs.
+    private bool LookAtNext()
+    {
+        var step = runs.OpenMethods.From(_next).Take(LooksPerTick).ToList();
+        var suspects = PlannedOf(step).Where(root => root.Method!.Block is not null || _failing.ContainsKey(root.Id) || IsLarge(root));
+        _suspects.UnionWith(suspects.Select(static root => root.Id));
+        _next = step.Count == LooksPerTick ? step[^1] : default;
+        return step.Count < LooksPerTick;
+    }
+
+    private IEnumerable<WorkflowCells> PlannedOf(IEnumerable<WorkflowId> ids) =>
+        ids.Select(store.Find).OfType<WorkflowCells>().Where(root => root.IsOpen && call.Plans(root));
+
+    private static bool IsLarge(WorkflowCells root) => root.Method!.JournalIfRead is { } journal && MethodWords.IsLarge(journal);
 
     private static string CauseOf(TaskFailure block) =>
         MethodWords.OfBlock(block with { Message = CellPayloads.Clip(block.Message, CauseBytesMax).ReplaceLineEndings(" ") });

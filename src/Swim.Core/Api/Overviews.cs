@@ -12,7 +12,7 @@ namespace Swim.Core.Api;
 /// Makes this owner's part of an overview. That takes a look at each workflow, so a part is kept for a time that grows with their
 /// number: however many pages are open, they take a small, fixed share of the loop.
 /// </summary>
-internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers, JournalAgreement agreement)
+internal sealed class Overviews(ReplicaCall call, Offers offers, JournalAgreement agreement)
 {
     private const int KeptMax = 16;
     private static readonly TimeSpan LifePerWorkflow = TimeSpan.FromMicroseconds(20), LifePerTask = TimeSpan.FromMicroseconds(5);
@@ -26,19 +26,11 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers, 
         return _kept.Find(one => one.Namespace == @namespace && one.Buckets.Bytes.SequenceEqual(served.Bytes)).Part;
     }
 
-    /// <summary>Counts what is in memory, and says how long that is worth keeping.</summary>
-    public (OverviewTally Tally, TimeSpan Life) Count(string @namespace, BucketSet served)
+    /// <summary>Begins to count what is in memory.</summary>
+    public Count Begin(string @namespace, BucketSet served)
     {
         var tally = new OverviewTally(call.Now.WallMs);
-        var finder = new ConcernFinder(call, offers, agreement) { OnWaiting = tally.AddWaiting };
-        foreach (var (place, run) in runs.After(ListPlace.Start))
-        {
-            if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) continue;
-            if (summary.Namespace != @namespace) tally.AddNamespace(summary.Namespace);
-            else tally.Add(place.Created.PhysicalMs, summary, run.Failure, finder.Of(run.Cells, summary), ActivityOf(run));
-        }
-
-        return (tally, (runs.Count * LifePerWorkflow) + (finder.TasksSeen * LifePerTask));
+        return new Count(call, @namespace, served, tally, new ConcernFinder(call, offers, agreement) { OnWaiting = tally.AddWaiting });
     }
 
     public OverviewPart Keep(string @namespace, BucketSet served, OverviewTally tally, TimeSpan life)
@@ -49,5 +41,25 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers, 
         return part;
     }
 
-    private RunActivity ActivityOf(DerivedRun run) => TreeActivity.Of(run.Cells, call.Now.WallMs).Due.Activity;
+    /// <summary>A count that is under way.</summary>
+    internal sealed class Count(ReplicaCall call, string @namespace, BucketSet served, OverviewTally tally, ConcernFinder finder) : IRunScan
+    {
+        private int _runs;
+
+        public OverviewTally Tally => tally;
+
+        /// <summary>How long its result is worth keeping.</summary>
+        public TimeSpan Life => (_runs * LifePerWorkflow) + (finder.TasksSeen * LifePerTask);
+
+        public bool Take(ListPlace place, DerivedRun run)
+        {
+            _runs++;
+            if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) return true;
+            if (summary.Namespace != @namespace) tally.AddNamespace(summary.Namespace);
+            else tally.Add(place.Created.PhysicalMs, summary, run.Failure, finder.Of(run.Cells, summary), ActivityOf(run));
+            return true;
+        }
+
+        private RunActivity ActivityOf(DerivedRun run) => TreeActivity.Of(run.Cells, call.Now.WallMs).Due.Activity;
+    }
 }

@@ -15,29 +15,23 @@ namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica has in memory: goes through its workflows from the newest on until the page is full.</summary>
 internal sealed class WorkflowLister(
-    ReplicaCall call, CellStore store, ReplicationAcks acks, RunTable runs, Offers offers, JournalAgreement agreement)
+    ReplicaCall call, CellStore store, ReplicationAcks acks, Offers offers, JournalAgreement agreement)
 {
-    /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
-    public Listed List(ListCommand list, BucketSet served, BucketSet missing)
+    /// <summary>Begins the page of the buckets that are <paramref name="served"/> here.</summary>
+    public Page Begin(ListCommand list, BucketSet served, BucketSet missing) =>
+        new(this, list, served, missing, new ConcernFinder(call, offers, agreement));
+
+    /// <summary>Makes the whole page if the list names the beginning of an ID, and returns null otherwise.</summary>
+    public Listed? ListById(ListCommand list, BucketSet served, BucketSet missing)
     {
-        var (page, finder) = (new List<WorkflowSummary>(), new ConcernFinder(call, offers, agreement));
-        foreach (var (place, run) in CandidatesOf(list))
+        if (ListFilter.PlacesOf(list.IdPrefix) is not var (first, last)) return null;
+        var page = Begin(list, served, missing);
+        foreach (var (place, run) in CandidatesOf(list, first, last))
         {
-            if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) break;
-            if (!served.Contains(run.Cells.Bucket) || run.Summary is not { } summary || !Matches(list, place, run.Cells, summary)) continue;
-            if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) continue;
-            if (list.Key.Length > 0 && !list.AdmitsKey(place.Id, run.Cells.PeekSubmission()!.Key)) continue;
-            var activity = ActivityOf(run.Cells, summary);
-            if (!list.Admits(activity.Activity)) continue;
-            if (page.Count == list.Limit) return new Listed(page, true, missing);
-            var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0) with
-            {
-                Brief = RunBriefs.Of(run.Cells, activity, list.WithDetails),
-            };
-            page.Add(list.WithDetails ? shown with { Details = finder.DetailsOf(run.Cells, summary) } : shown);
+            if (!page.Take(place, run)) break;
         }
 
-        return new Listed(page, false, missing);
+        return page.Result;
     }
 
     /// <summary>The errors of a workflow's tasks and of their children. A task without one has two empty texts.</summary>
@@ -54,15 +48,27 @@ internal sealed class WorkflowLister(
     }
 
     // The beginning of an ID names a bucket. That has the loaded workflows too, which the table lacks.
-    private IEnumerable<(ListPlace Place, DerivedRun Run)> CandidatesOf(ListCommand list)
+    private IEnumerable<(ListPlace Place, DerivedRun Run)> CandidatesOf(ListCommand list, ulong first, ulong last) =>
+        from cells in store.Find(Buckets.BucketOf(first))?.Workflows ?? []
+        where cells.Id.Place >= first && cells.Id.Place <= last && cells.Submission is not null
+        let place = new ListPlace(cells.Created, cells.Id)
+        where place > list.After
+        orderby place
+        select (place, DerivedRun.Of(cells));
+
+    // Returns null for a run that the list does not ask for.
+    private WorkflowSummary? RowOf(ListCommand list, ListPlace place, DerivedRun run, ConcernFinder finder)
     {
-        if (ListFilter.PlacesOf(list.IdPrefix) is not var (first, last)) return runs.After(list.After);
-        return from cells in store.Find(Buckets.BucketOf(first))?.Workflows ?? []
-               where cells.Id.Place >= first && cells.Id.Place <= last && cells.Submission is not null
-               let place = new ListPlace(cells.Created, cells.Id)
-               where place > list.After
-               orderby place
-               select (place, DerivedRun.Of(cells));
+        if (run.Summary is not { } summary || !Matches(list, place, run.Cells, summary)) return null;
+        if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) return null;
+        if (list.Key.Length > 0 && !list.AdmitsKey(place.Id, run.Cells.PeekSubmission()!.Key)) return null;
+        var activity = ActivityOf(run.Cells, summary);
+        if (!list.Admits(activity.Activity)) return null;
+        var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0) with
+        {
+            Brief = RunBriefs.Of(run.Cells, activity, list.WithDetails),
+        };
+        return list.WithDetails ? shown with { Details = finder.DetailsOf(run.Cells, summary) } : shown;
     }
 
     private static bool Matches(RunFocus focus, WorkflowCells cells, RunSummary run, ConcernFinder finder) =>
@@ -106,5 +112,23 @@ internal sealed class WorkflowLister(
         if (!run.Outcome.IsTerminal() || call.Now.WallMs - run.FinishedMs >= call.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
         if (acks.LacksOnlyDownOwners(cells.Bucket, cells.LastWrites)) return run.Outcome;
         return acks.LevelOf(cells) >= cells.Submission!.Ack.OrDefault() ? run.Outcome : run.Open;
+    }
+
+    /// <summary>A page that is being filled.</summary>
+    internal sealed class Page(WorkflowLister lister, ListCommand list, BucketSet served, BucketSet missing, ConcernFinder finder) : IRunScan
+    {
+        private readonly List<WorkflowSummary> _rows = [];
+        private bool _hasMore;
+
+        public Listed Result => new(_rows, _hasMore, missing);
+
+        public bool Take(ListPlace place, DerivedRun run)
+        {
+            if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) return false;
+            if (!served.Contains(run.Cells.Bucket) || lister.RowOf(list, place, run, finder) is not { } row) return true;
+            _hasMore = _rows.Count == list.Limit;
+            if (!_hasMore) _rows.Add(row);
+            return !_hasMore;
+        }
     }
 }

@@ -12,7 +12,7 @@ public sealed partial class Bucket
 {
     private const int PlacesKept = 8;
 
-    private readonly SortedDictionary<WorkflowId, WorkflowCells> _workflows = [];
+    private readonly PagedSet<Held> _workflows = new();
     private readonly Dictionary<ulong, WorkflowCells> _byPlace = [];
     private CellPages _pages;
     private (long Cells, long Context, ulong Hash) _signature = (-1, -1, 0);
@@ -35,7 +35,7 @@ public sealed partial class Bucket
     public DotContext Context { get; } = new();
 
     /// <summary>The workflows with at least one cell in memory, ascending.</summary>
-    public IEnumerable<WorkflowCells> Workflows => _workflows.Values;
+    public IEnumerable<WorkflowCells> Workflows => _workflows.Select(static held => held.Cells);
 
     /// <summary>How many of those there are.</summary>
     internal int WorkflowCount => _workflows.Count;
@@ -68,7 +68,7 @@ public sealed partial class Bucket
     public long CappedCount { get; private set; }
 
     /// <summary>All cells but tombstones, ascending by key.</summary>
-    public IEnumerable<Cell> Cells => _workflows.Values.SelectMany(static workflow => workflow.All);
+    public IEnumerable<Cell> Cells => Workflows.SelectMany(static workflow => workflow.All);
 
     /// <summary>All cells, ascending by key.</summary>
     public IEnumerable<Cell> CellsAndTombstones => Forgotten.TombstoneCount == 0 ? Cells : Forgotten.MergeWith(Cells);
@@ -102,7 +102,7 @@ public sealed partial class Bucket
 
     /// <summary>The cells of a workflow, or null.</summary>
     public WorkflowCells? Find(WorkflowId workflow) =>
-        !_byPlace.TryGetValue(workflow.Place, out var one) ? null : one.Id == workflow ? one : _workflows.GetValueOrDefault(workflow);
+        !_byPlace.TryGetValue(workflow.Place, out var one) ? null : one.Id == workflow ? one : one.FindAtPlace(workflow);
 
     /// <summary>Merges one cell; true when it inflated this replica.</summary>
     public bool Merge(Cell cell) => Merge(cell, isOwn: false);
@@ -140,8 +140,10 @@ public sealed partial class Bucket
     internal void Leave()
     {
         DropPacks();
-        MoveTo(new CellPages(new PageSource()));
-        foreach (var workflow in _workflows.Values) workflow.OnTaken();
+        foreach (var workflow in Workflows) workflow.Detach();
+        _pages.Release();
+        _pages = new CellPages(new PageSource());
+        foreach (var workflow in Workflows) workflow.OnTaken();
         Commons.Memory.Add(-HeldMemory.OfBucket - ((long)Forgotten.TombstoneCount * HeldMemory.OfTombstone));
     }
 
@@ -195,7 +197,7 @@ public sealed partial class Bucket
     /// <summary>Takes a workflow out, or gives null where there is none. What its writes were stays seen.</summary>
     internal WorkflowCells? Take(WorkflowId id)
     {
-        if (!_workflows.ContainsKey(id)) return null;
+        if (Find(id) is null) return null;
         Thaw(id.Place);
         Version++;
         return TakeOut(id);
@@ -203,7 +205,8 @@ public sealed partial class Bucket
 
     private WorkflowCells? TakeOut(WorkflowId id)
     {
-        if (!_workflows.Remove(id, out var workflow)) return null;
+        if (Find(id) is not { } workflow) return null;
+        _workflows.Remove(new Held(id.Place, workflow));
         foreach (var cell in workflow.All)
         {
             Digest = unchecked(Digest - cell.WideDigest);
@@ -216,7 +219,7 @@ public sealed partial class Bucket
         // While a history is copied, all of it passes through here. Room for that in every bucket would grow with the history.
         if (_byPlace.Capacity > Math.Max(PlacesKept, 4 * _byPlace.Count)) _byPlace.TrimExcess();
         // Its rows are given to others, and whoever has it goes on reading.
-        workflow.MoveTo(new CellPages(new PageSource(isBrief: true)));
+        workflow.Detach();
         if (_pages.IsSparse) MoveTo(_pages.Another());
         workflow.OnTaken();
         return workflow;
@@ -230,7 +233,7 @@ public sealed partial class Bucket
 
     private void MoveTo(CellPages pages)
     {
-        foreach (var workflow in _workflows.Values) workflow.MoveTo(pages);
+        foreach (var workflow in Workflows) workflow.MoveTo(pages);
         _pages.Release();
         _pages = pages;
     }
@@ -257,10 +260,17 @@ public sealed partial class Bucket
     private WorkflowCells Open(WorkflowId id)
     {
         Thaw(id.Place);
-        var workflow = _workflows[id] = new WorkflowCells(id, Number, _pages, Commons) { Home = this };
+        var workflow = new WorkflowCells(id, _pages, Commons) { Home = this };
+        _workflows.Put(new Held(id.Place, workflow));
         workflow.Charge(HeldMemory.OfWorkflow);
         if (!_isLoading) Opened?.Invoke(workflow);
         if (!_byPlace.TryAdd(id.Place, workflow)) workflow.ShareWith(_byPlace[id.Place]);
         return workflow;
+    }
+
+    // The place saves a look into the workflow for nearly every comparison.
+    private readonly record struct Held(ulong Place, WorkflowCells Cells) : IComparable<Held>
+    {
+        public int CompareTo(Held other) => Place != other.Place ? Place.CompareTo(other.Place) : Cells.Id.CompareTo(other.Cells.Id);
     }
 }

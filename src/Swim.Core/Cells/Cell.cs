@@ -30,7 +30,7 @@ public sealed class Cell
         _payload = MemoryMarshal.TryGetArray(payload, out var array) && array.Array!.Length == payload.Length ? array.Array : payload.ToArray();
     }
 
-    /// <summary>A cell that was one before: its hash is known.</summary>
+    /// <summary>A cell that was one before: its hash is known, unless that is 0.</summary>
     internal Cell(CellKey key, HlcTimestamp stamp, NodeId node, Dot dot, byte[] payload, ulong valueHash) : this(key, stamp, node, dot, payload) =>
         _valueHash = valueHash;
 

@@ -237,7 +237,7 @@ public readonly record struct CellKey(WorkflowId Workflow, CellKind Kind, Subkey
     public int CompareTo(CellKey other)
     {
         var order = Workflow.CompareTo(other.Workflow);
-        if (order == 0) order = Kind.CompareTo(other.Kind);
+        if (order == 0) order = (byte)Kind - (byte)other.Kind;
         return order != 0 ? order : Subkey.CompareTo(other.Subkey);
     }
 

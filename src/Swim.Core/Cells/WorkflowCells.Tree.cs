@@ -68,7 +68,7 @@ public sealed partial class WorkflowCells
             case CellKind.Released: (_flow ??= new()).IsReleased = true; break;
             case CellKind.Lineage when MayTakeLineage: Descend(CellPayloads.Read(cell, Lineage.Read)); break;
             case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
-            case CellKind.PhaseEntered: Enter(CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from))); break;
+            case CellKind.PhaseEntered: Enter(EntryIn(cell)); break;
             case CellKind.FirmEntry: (_flow ??= new()).HasFirmEntry = true; break;
             case CellKind.SagaVerdict: (_flow ??= new()).HasVerdicts = true; break;
             case CellKind.Reopened: (_flow ??= new()).HasRetries = true; break;
@@ -76,6 +76,8 @@ public sealed partial class WorkflowCells
             default: break;
         }
     }
+
+    private static PhaseEntry EntryIn(Cell cell) => CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from));
 
     // Cells that came before it count for the tree from now on.
     private void Descend(Lineage lineage)
@@ -98,6 +100,13 @@ public sealed partial class WorkflowCells
         public Lineage? Lineage { get; set; }
 
         public PhaseEntry? Entered { get; set; }
+
+        /// <summary>It is null unless a cell has come that contradicts what was read.</summary>
+        public Founding? Founding { get; set; }
+
+        public int TailBytes { get; set; }
+
+        public int LogBytes { get; set; }
 
         public int Generation { get; set; }
 

@@ -2,34 +2,37 @@ using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Cells;
 
 /// <summary>The cells of one workflow, ordered by kind and subkey, with its definition read once.</summary>
 public sealed partial class WorkflowCells
 {
+    private const int UnknownLevel = -1;
+
     private readonly CellList _cells;
     private readonly Commons _commons;
-    private LastWrite[] _lastWrites = [];
+    private LastWrite _onlyWrite;
+
+    // It is null while there is exactly one writer.
+    private LastWrite[]? _lastWrites = [];
     private DefinitionValue? _definition;
-    private (WorkflowDefinition? Definition, bool Read) _read;
-    private int? _level;
+    private WorkflowDefinition? _read;
+    private bool _isRead;
+    private int _level = UnknownLevel;
     private WorkflowCells? _nextAtPlace;
     private long _heldBytes;
     private bool _isTaken;
     private bool _wasRead;
 
-    // Null unless a cell has come that contradicts what was read.
-    private Founding? _founding;
-
-    internal WorkflowCells(WorkflowId id, int bucket, CellPages pages, Commons commons) =>
-        (Id, Bucket, _cells, _commons) = (id, bucket, new CellList(id, pages), commons);
+    internal WorkflowCells(WorkflowId id, CellPages pages, Commons commons) => (_cells, _commons) = (new CellList(id, pages), commons);
 
     /// <summary>Whose cells these are.</summary>
-    public WorkflowId Id { get; }
+    public WorkflowId Id => _cells.Workflow;
 
     /// <summary>Where they live.</summary>
-    public int Bucket { get; }
+    public int Bucket => Home!.Number;
 
     /// <summary>The <see cref="Bucket.Version"/> of its last change.</summary>
     public long Version { get; private set; }
@@ -38,18 +41,24 @@ public sealed partial class WorkflowCells
     public IEnumerable<Cell> All => _cells.All;
 
     /// <summary>The submission; null until it arrived.</summary>
-    public DefinitionValue? Submission =>
-        _definition ??= Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null;
+    public DefinitionValue? Submission
+    {
+        get
+        {
+            if (_definition is null && (_definition = PeekSubmission()) is not null) Follower?.OnDecoded();
+            return _definition;
+        }
+    }
 
     /// <summary>The language level that a node must understand to run it; 0 until its definition arrived.</summary>
     public int Level
     {
         get
         {
-            if (_level is { } known) return known;
+            if (_level != UnknownLevel) return _level;
             if (Submission is not { } submission || HeadOf(submission.Definition) is not { } head) return 0;
             _level = CanonicalWorkflow.LevelOf(head.Span);
-            return _level.Value;
+            return _level;
         }
     }
 
@@ -71,17 +80,18 @@ public sealed partial class WorkflowCells
     {
         get
         {
-            if (_read.Read || !IsComplete || IsSetAside) return _read.Definition;
+            if (_isRead || !IsComplete || IsSetAside) return _read;
             if (BytesOf(Plan is { Length: > 0 } plan ? plan : Submission!.Definition) is not { } canonical) return null;
             using var holding = TakeInHand();
             _commons.Budget.Spend(canonical.Length);
             var definition = IsAboveThisNode || !DefinitionValue.IsPossibleName(Submission!.Namespace)
                 ? null
                 : _commons.Definitions.Of(canonical);
-            _read = (definition is not null && Kinship.Fits(Id, definition, Lineage) ? definition : null, true);
+            _read = definition is not null && Kinship.Fits(Id, definition, Lineage) ? definition : null;
+            _isRead = true;
             _wasRead = true;
-            if (_read.Definition is { } read && !_isTaken) _commons.Memory.Use(read, canonical.Span);
-            return _read.Definition;
+            if (_read is { } read && !_isTaken) _commons.Memory.Use(read, canonical.Span);
+            return _read;
         }
     }
 
@@ -91,8 +101,8 @@ public sealed partial class WorkflowCells
     /// <summary>Drops what was read of the cells: it is read again when somebody asks.</summary>
     internal void Rest()
     {
-        if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
-        (_definition, _read) = (null, default);
+        if (_read is { } read && !_isTaken) _commons.Memory.Release(read);
+        (_definition, _read, _isRead) = (null, null, false);
         _cells.DropDecoded();
     }
 
@@ -104,6 +114,9 @@ public sealed partial class WorkflowCells
 
     /// <summary>The memory that it takes.</summary>
     internal long HeldBytes => _heldBytes;
+
+    /// <summary>What a copy of its cells takes beyond that, since it shares nothing with templates.</summary>
+    internal int SharedBytes => _cells.SharedBytes;
 
     /// <summary>The memory that its whole tree takes.</summary>
     internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + _commons.Memory.OfChildren(RootId);
@@ -123,7 +136,7 @@ public sealed partial class WorkflowCells
         if (HasReusableKey) Home?.Keys?.Remove(KeyPlace, Id);
         var freedBytes = _heldBytes;
         Charge(-freedBytes);
-        if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
+        if (_read is { } read && !_isTaken) _commons.Memory.Release(read);
         _isTaken = true;
         Follower?.OnTaken(freedBytes);
     }
@@ -165,10 +178,12 @@ public sealed partial class WorkflowCells
     internal bool WasSeenOpen { get; set; }
 
     /// <summary>The last write of each writer in this workflow, overwritten since or not. Changes with the cells: to be copied where it is kept.</summary>
-    internal ReadOnlySpan<LastWrite> LastWrites => _lastWrites;
+    internal ReadOnlySpan<LastWrite> LastWrites => Writes;
+
+    private Span<LastWrite> Writes => _lastWrites is null ? new Span<LastWrite>(ref _onlyWrite) : _lastWrites;
 
     /// <summary>When it was submitted.</summary>
-    public HlcTimestamp Created => Find(CellKind.Definition, default)?.Timestamp ?? HlcTimestamp.Zero;
+    public HlcTimestamp Created => _cells.TimestampOf(CellKind.Definition) ?? HlcTimestamp.Zero;
 
     /// <summary>The written phase.</summary>
     public WorkflowPhase Phase => Entered?.Phase ?? (Find(CellKind.Phase, default) is { } cell ? CellPayloads.Phase(cell) : default);
@@ -201,9 +216,9 @@ public sealed partial class WorkflowCells
     internal ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
 
     // What the document was compiled to; null until it arrived, and where there is none.
-    private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _founding?.Plan ?? CellPayloads.Plan(cell) : null;
+    private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _flow?.Founding?.Plan ?? CellPayloads.Plan(cell) : null;
 
-    private DefinitionValue SubmissionIn(Cell cell) => _founding is { } first
+    private DefinitionValue SubmissionIn(Cell cell) => _flow?.Founding is { } first
         ? CellPayloads.Definition(cell) with { Namespace = first.Namespace, Definition = first.Definition, Input = first.Input }
         : CellPayloads.Definition(cell);
 
@@ -211,9 +226,9 @@ public sealed partial class WorkflowCells
     private void KeepFounding(Cell next)
     {
         if (next.Key.Kind is not (CellKind.Definition or CellKind.Plan) || next.Key.Subkey != default) return;
-        if (!_wasRead) _level = null;
+        if (!_wasRead) _level = UnknownLevel;
         else if (!next.Payload.Span.SequenceEqual(Find(next.Key.Kind, default) is { } known ? known.Payload.Span : default))
-            _founding ??= new Founding(Submission!.Namespace, Submission.Definition, Submission.Input, Plan);
+            (_flow ??= new()).Founding ??= new Founding(Submission!.Namespace, Submission.Definition, Submission.Input, Plan);
     }
 
     internal bool IsWhole(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
@@ -228,10 +243,10 @@ public sealed partial class WorkflowCells
     public IEnumerable<Cell> OfTask(CellKind kind, int task) => MayHave(kind) ? From(kind, new Subkey((ulong)task)) : [];
 
     /// <summary>Bytes of all cells of kind <see cref="CellKind.OutputTail"/>.</summary>
-    internal int TailBytes { get; private set; }
+    internal int TailBytes => _flow?.TailBytes ?? 0;
 
     /// <summary>Bytes of all cells of kind <see cref="CellKind.LogPage"/>.</summary>
-    internal int LogBytes { get; private set; }
+    internal int LogBytes => _flow?.LogBytes ?? 0;
 
     /// <summary>The attempts of a task that ended without a result within a generation, ascending.</summary>
     public IEnumerable<(int Attempt, NodeId Executor, AttemptEndValue End)> EndsOf(int task, int generation) =>
@@ -273,8 +288,18 @@ public sealed partial class WorkflowCells
     {
         var latestMs = Created.PhysicalMs;
         for (var at = 0; at < task.DependsOn.Count; at++)
-            latestMs = Math.Max(latestMs, StatusOf(task.DependsOn[at])?.Timestamp.PhysicalMs ?? 0);
+            latestMs = Math.Max(latestMs, EndMsOf(task.DependsOn[at]));
         return latestMs;
+    }
+
+    // A delay counts as over at its deadline, however late the planner has come to it. Otherwise its job would lose its place in the queue.
+    private long EndMsOf(int task)
+    {
+        if (StatusOf(task) is not { } status) return 0;
+        var isDelay = status.Detail.RetryAtUnixMs > 0 && Definition!.Tasks[task] is { Tool: ControlTools.Wait } wait
+            && !wait.Arguments.ContainsKey("event");
+        var deadlineMs = isDelay ? Math.Max(status.Detail.RetryAtUnixMs, status.Detail.StartedUnixMs) : long.MaxValue;
+        return Math.Min(status.Timestamp.PhysicalMs, deadlineMs);
     }
 
     /// <summary>What merging a cell would change, by the replicated type that its kind belongs to; null for nothing.</summary>
@@ -289,12 +314,14 @@ public sealed partial class WorkflowCells
     internal void Put(CellSpot spot, Cell cell, long version)
     {
         Version = version;
-        if (cell.Key.Kind == CellKind.OutputTail) TailBytes += cell.Payload.Length - (Find(cell.Key.Kind, cell.Key.Subkey)?.Payload.Length ?? 0);
-        if (cell.Key.Kind == CellKind.LogPage) LogBytes += cell.Payload.Length - (_cells.At(spot)?.Payload.Length ?? 0);
+        if (cell.Key.Kind == CellKind.OutputTail) (_flow ??= new()).TailBytes += GrowthBy(spot, cell);
+        if (cell.Key.Kind == CellKind.LogPage) (_flow ??= new()).LogBytes += GrowthBy(spot, cell);
         KeepFounding(cell);
         NoteFlow(cell, isNew: !spot.IsFound);
         if (HasReusableKey && Home is { } home) (home.Keys ??= new()).Add(KeyPlace, Id);
+        var sharedBefore = SharedBytes;
         _cells.Put(spot, cell);
+        if (SharedBytes != sharedBefore) Charge(sharedBefore - SharedBytes);
         Follower?.OnCell(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _definition = null;
         Note(cell);
@@ -302,6 +329,9 @@ public sealed partial class WorkflowCells
 
     /// <summary>Moves the cells to other pages.</summary>
     internal void MoveTo(CellPages pages) => _cells.MoveTo(pages);
+
+    /// <inheritdoc cref="CellList.Detach"/>
+    internal void Detach() => _cells.Detach();
 
     /// <summary>Takes out a result.</summary>
     internal void Remove(Cell cell, long version)
@@ -322,8 +352,12 @@ public sealed partial class WorkflowCells
         }
     }
 
+    internal bool SharesPlace => _nextAtPlace is not null;
+
+    internal WorkflowCells? FindAtPlace(WorkflowId id) => AtPlace.FirstOrDefault(other => other.Id == id);
+
     /// <summary>The number of a writer's first write in it; 0 where it has none.</summary>
-    internal ulong FirstWriteOf(ulong writer) => Array.Find(_lastWrites, write => write.Writer == writer).FirstSeq;
+    internal ulong FirstWriteOf(ulong writer) => Array.Find(Writes.ToArray(), write => write.Writer == writer).FirstSeq;
 
     /// <summary>Joins the ring of those at one place.</summary>
     internal void ShareWith(WorkflowCells other) => (_nextAtPlace, other._nextAtPlace) = (other._nextAtPlace ?? other, this);
@@ -331,15 +365,17 @@ public sealed partial class WorkflowCells
     // Few writers write in one workflow. One that comes late is news all the same: who held all that was here before may lack it.
     private void Note(Cell cell)
     {
-        for (var i = 0; i < _lastWrites.Length; i++)
+        var seq = cell.Dot.Seq;
+        foreach (ref var known in Writes)
         {
-            if (_lastWrites[i].Writer != cell.Dot.Writer) continue;
-            var (known, seq) = (_lastWrites[i], cell.Dot.Seq);
-            _lastWrites[i] = known with { FirstSeq = Math.Min(known.FirstSeq, seq), Seq = Math.Max(known.Seq, seq), Version = Version };
+            if (known.Writer != cell.Dot.Writer) continue;
+            known = known with { FirstSeq = Math.Min(known.FirstSeq, seq), Seq = Math.Max(known.Seq, seq), Version = Version };
             return;
         }
 
-        _lastWrites = [.. _lastWrites, new LastWrite(cell.Dot.Writer, cell.Dot.Seq, cell.Node, Version)];
+        var write = new LastWrite(cell.Dot.Writer, seq, cell.Node, Version);
+        if (Writes.IsEmpty) (_onlyWrite, _lastWrites) = (write, null);
+        else _lastWrites = [.. Writes, write];
     }
 
     // Those of one task from an attempt on, ascending by generation, attempt and executor.
@@ -356,6 +392,8 @@ public sealed partial class WorkflowCells
         _nextAtPlace = null;
         return next;
     }
+
+    private int GrowthBy(CellSpot spot, Cell cell) => cell.Payload.Length - (_cells.At(spot)?.Payload.Length ?? 0);
 
     private bool IsRival(WorkflowCells other) =>
         Submission is { Key.Length: > 0 } mine && other.Submission is { } its && its.Key == mine.Key && its.Namespace == mine.Namespace;

@@ -59,7 +59,7 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
     private int CompareOpen(TaskStatus other)
     {
         var order = Attempt.CompareTo(other.Attempt);
-        if (order == 0) order = State.CompareTo(other.State);
+        if (order == 0) order = (int)State - (int)other.State;
         if (order == 0) order = Timestamp.CompareTo(other.Timestamp);
         return order != 0 ? order : Node.CompareTo(other.Node);
     }

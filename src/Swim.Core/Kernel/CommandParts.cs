@@ -53,9 +53,10 @@ internal sealed class CommandParts
             Keys = Keys,
         };
         var offers = parts.Planner.Waiting.Offers;
-        var held = new WorkflowLister(call, store, replicator.Acks, parts.Runs, offers, parts.Agreement);
-        var overviews = new Overviews(call, parts.Runs, offers, parts.Agreement);
-        _lister = new HistoryLister(call, store, held, overviews, replicator.Jobs, replicator.Loads);
+        var held = new WorkflowLister(call, store, replicator.Acks, offers, parts.Agreement);
+        var overviews = new Overviews(call, offers, parts.Agreement);
+        Scans = new RunScans(call, store, parts.Runs);
+        _lister = new HistoryLister(call, store, held, overviews, Scans, replicator.Jobs, replicator.Loads);
         _lists = new ListHandler(call, store, replicator.Readiness, replicator.InitialSync, List);
         _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, history, Serve);
     }
@@ -63,6 +64,8 @@ internal sealed class CommandParts
     public Offenders Offenders { get; }
 
     public WorkflowFinder Finder { get; }
+
+    public RunScans Scans { get; }
 
     public Submissions Submissions { get; }
 

@@ -25,6 +25,7 @@ internal sealed class Outlook(ReplicaParts parts)
     /// <summary>From <paramref name="now"/> until the first moment at which time alone moves a task or a schedule; null for none.</summary>
     public TimeSpan? UntilDeadline(Now now)
     {
+        if (parts.Due.IsBehind) return TimeSpan.Zero;
         long[] all =
         [
             Waiting.Retries.NextTicks, Waiting.Queue.NextTicks, Waiting.Limits.NextRateTicks, .. Waiting.Breakers.ProbeTicks,

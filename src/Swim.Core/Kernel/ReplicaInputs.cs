@@ -1,4 +1,5 @@
 using Swim.Core.Agreement;
+using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
@@ -44,6 +45,9 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     public void Start(Now now, Outbox outbox)
     {
         _store.EndReadingHistory();
+
+        // What the log has brought is planned in steps, once the node has its duties.
+        _store.TakeChanged([]);
         SetTick(now, outbox);
         TellOfSystem(outbox);
     }
@@ -129,6 +133,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (timer == Tick) Tend();
         else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
         else if (timer == Sealer.Timer) parts.History.Sealer.OnTimer();
+        else if (timer == RunScans.Timer) parts.Commands.Scans.OnTimer();
         // Replay applies the cells of a record before what it forgets. So nothing may be written after a tick in its record.
         if (InjectedBugs.Is(Mutant.ForgettingWithinTurn)) GoOnOrEnd();
         else End();

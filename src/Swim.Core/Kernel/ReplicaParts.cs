@@ -24,7 +24,7 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
         Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover);
         Agreement = new JournalAgreement(Call, Store, Writes, Replicator, Duties.IsComplete, Duties.Leads);
         Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks, Replicator.Loads, Agreement.Proposer);
-        Due = new DuePlans(Store, Planner, Duties, Runs, new OpenRuns(Call, Store, Planner.Claims, Runs));
+        Due = new DuePlans(Store, Planner, Duties, Runs, new OpenRuns(Call, Store, Planner, Duties, Runs));
         Inbox = new PlannerInbox(Call, Planner, Duties, Due);
         Displaced = new DisplacedEnds(Call, Store, Writes, MayWrite);
         Replaced = new ReplacedMembers(Call, Store, Writes);

@@ -143,7 +143,7 @@ public abstract class ReplicaView
     public IReadOnlyList<NodeId> OnOtherRings => Placement is null ? [] : Replicator.Views.Differing;
 
     /// <summary>How many of the workflows held have not ended.</summary>
-    public int RunningCount => Parts.Runs.Open.Count(id => DerivedRun.Of(Store.Find(id)!).IsOpen);
+    public int RunningCount => Parts.Runs.RunningCount;
 
     /// <summary>Who owns what, as this core sees it; null before it takes part. Used by this node's own loop only.</summary>
     public Placement? Placement => Parts.Call.Placement;

@@ -60,6 +60,10 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
         return earlier;
     }
 
+    /// <summary>True if another call with the workflow's key is known.</summary>
+    public static bool MayStop(WorkflowCells cells) => cells.Home is { } bucket
+        && ((bucket.Keys?.Has(cells.KeyPlace) == true && !bucket.Keys.HasOnly(cells)) || CancelMark.Find(bucket, cells.KeyPlace) is not null);
+
     private static bool HasFacts(Bucket bucket, ulong keyPlace) =>
         bucket.Keys?.Has(keyPlace) == true || bucket.Forgotten.Find(CancelMark.IdOf(keyPlace)) is not null;
 

@@ -1,44 +1,83 @@
 using Swim.Core.Cells;
-using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Which workflows this node has something to plan for, where that does not follow from a cell; has the planner look at what it must.</summary>
-internal sealed class OpenRuns(ReplicaCall call, CellStore store, ClaimBook claims, RunTable runs)
+/// <summary>
+/// Finds the workflows that must be planned anew after a change of duties, a step in each turn. Those with attempts come at once, since
+/// they hold limits. Jobs that are not due soon come last. Design: docs/internals/state.md.
+/// </summary>
+internal sealed class OpenRuns(ReplicaCall call, CellStore store, Planner planner, Duties duties, RunTable runs)
 {
-    /// <summary>
-    /// All of them, each to be looked at as a whole: the planner is new, or other members are there. With those whose claims this node
-    /// still watches: they may have ended while another planned.
-    /// </summary>
-    public List<WorkflowId> All() => [.. ToLookAt(runs.Open), .. claims.Workflows];
+    // Planning a workflow takes as long as passing over so many.
+    private const int PlanCost = 32;
+    private const long SoonMs = 60_000;
 
-    /// <summary>Those of a bucket, each to be looked at as a whole.</summary>
-    public List<WorkflowId> Of(int bucket) => ToLookAt(runs.OpenOf(bucket));
+    private readonly BucketPass _soon = new();
+    private readonly BucketPass _later = new();
+    private BucketSet? _added;
+    private bool _hasFoundNew;
+
+    public bool IsUnderWay => _soon.IsUnderWay || _later.IsUnderWay;
+
+    /// <summary>True while it may still find ready tasks that the planner does not know of.</summary>
+    public bool IsFindingWork => _soon.IsUnderWay && _hasFoundNew;
+
+    public void AddAll()
+    {
+        foreach (var bucket in store.WorkflowBuckets) Add(bucket.Number);
+    }
+
+    public void Add(int bucket)
+    {
+        if (bucket == Buckets.System || store.Find(bucket) is not { WorkflowCount: > 0 }) return;
+        if (!call.PlansSomeOf(bucket, store.System.Level.Value)) return;
+        (_added ??= new()).Add(bucket);
+        _soon.Add(bucket);
+        _later.Add(bucket);
+    }
+
+    /// <summary>Returns the workflows of the next step, each to be looked at as a whole.</summary>
+    public List<WorkflowId> TakeStep()
+    {
+        var found = new List<WorkflowId>();
+        var left = call.Settings.StepWorkflows * PlanCost;
+        _soon.GoOn(runs.Open, id => TryTake(id, run => !run.IsDueAfter(call.Now.WallMs + SoonMs)));
+        if (found.Count > 0) _hasFoundNew = found.Exists(id => !planner.Waiting.Backlog.Has(id) && store.Find(id)!.IsOpen);
+        _hasFoundNew &= _soon.IsUnderWay;
+        if (!_soon.IsUnderWay) _later.GoOn(runs.Open, id => TryTake(id, static run => run.IsRestingJob));
+        if (_added is { } added) found.AddRange(runs.WithAttempts.Where(id => IsIn(added, id) && Touch(store.Find(id)!)));
+        _added = null;
+        return found;
+
+        bool TryTake(WorkflowId id, Func<DerivedRun, bool> isOfPass)
+        {
+            if (--left < 0) return false;
+            if (store.Find(id) is not { } cells || !isOfPass(DerivedRun.Of(cells)) || IsUpToDate(cells) || !Touch(cells)) return true;
+            found.Add(id);
+            left -= PlanCost;
+            return true;
+        }
+    }
+
+    private static bool IsIn(BucketSet buckets, WorkflowId id) => buckets.Contains(Buckets.BucketOf(id.Place));
+
+    // What such a job waits for depends neither on the members nor on other workflows.
+    private bool IsUpToDate(WorkflowCells cells) =>
+        DerivedRun.Of(cells).IsPlanned && cells is { AwaitsParent: false, SharesPlace: false } && !KeyKeeper.MayStop(cells);
 
     // One that has ended has nothing to plan, and only a write opens it again, which has it planned anyhow.
-    private List<WorkflowId> ToLookAt(IEnumerable<WorkflowId> open)
+    private bool Touch(WorkflowCells cells)
     {
-        var mine = new List<WorkflowId>();
-        foreach (var id in open)
-        {
-            if (!call.PlansSomeOf(Buckets.BucketOf(id.Place), store.System.Level.Value)
-                || store.Find(id) is not { } workflow || !call.Plans(workflow))
-                continue;
-            var derived = DerivedRun.Of(workflow);
-            var wasAwake = derived.IsAwake;
-            if (workflow.IsOpen || ReplacedResults.IsDue(workflow) || derived.IsToReview)
-            {
-                workflow.Run?.TouchAll();
-                mine.Add(id);
-            }
-
-            if (!wasAwake && !workflow.IsOpen && store.Commons.IsTight) derived.Rest();
-            workflow.NotePassed();
-        }
-
-        return mine;
+        if (!call.Plans(cells)) return false;
+        var run = DerivedRun.Of(cells);
+        var wasAwake = run.IsAwake;
+        var hasWork = cells.IsOpen || ReplacedResults.IsDue(cells) || run.IsToReview;
+        if (hasWork) run.TouchAll();
+        if (!wasAwake && !cells.IsOpen && store.Commons.IsTight) run.Rest();
+        cells.NotePassed();
+        return hasWork && duties.Plans(cells.Id);
     }
 }

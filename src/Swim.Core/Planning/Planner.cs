@@ -246,11 +246,17 @@ internal sealed class Planner
         for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
         {
             _methods.Wake();
-            var due = Waiting.TakeDue();
-            var turn = due is null ? Waiting.TakeTurn() : null;
+            
+            // Timers get one step of the call, and after that starts take turns with the rest, so that a burst holds up nobody.
+            var isLong = turns >= _call.Settings.StepWorkflows;
+            var turn = isLong && turns % 2 == 0 ? Waiting.TakeTurn() : null;
+            var due = turn is null ? Waiting.TakeDue(isUrgentOnly: isLong) : null;
+            if (due is null) turn ??= Waiting.TakeTurn();
             if ((due ?? turn?.Task) is not { } next) return;
             _store.CutIfWide();
-            if (plans(next.Workflow) && _store.Find(next.Workflow) is { Run: { } run } cells) Visit(cells, run, next, turn);
+            if (_store.Find(next.Workflow) is not { } cells) continue;
+            if (plans(next.Workflow) && cells.Run is { } run) Visit(cells, run, next, turn);
+            else DerivedRun.Of(cells).TouchAll();
         }
 
         Waiting.CallSoon();

@@ -60,14 +60,20 @@ internal sealed class WaitingRoom
 
     public UnservedWork Unserved { get; }
 
+    /// <summary>While this is true, no further task asks for its limits: an older one with the same key may not have been found yet.</summary>
+    public bool HoldsLimits { get; set; }
+
     /// <summary>Follows members and workers; before anything is planned.</summary>
     public void Follow()
     {
         _demands.Follow();
         if (Backlog.TakeGone() is not { } gone) return;
-        Queue.Drop(gone);
-        Gates.Drop(gone);
-        Breakers.Drop(gone);
+        foreach (var task in gone)
+        {
+            Queue.Leave(task);
+            Gates.Drop(task);
+            Breakers.Leave(task);
+        }
     }
 
     /// <summary>Takes a message about slots or limits, and passes over any other.</summary>
@@ -92,7 +98,7 @@ internal sealed class WaitingRoom
     }
 
     /// <summary>A task or workflow whose time has come, or whose limits have news; null for none.</summary>
-    public TaskRef? TakeDue() => Retries.TakeDue() ?? Gates.TakeMoved();
+    public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? (HoldsLimits ? null : Gates.TakeMoved());
 
     /// <summary>The first task in the queue for which a slot is in hand; null for none.</summary>
     public Turn? TakeTurn() => Queue.TakeNext(Credits);
@@ -122,6 +128,8 @@ internal sealed class WaitingRoom
     /// <summary>Sends what a call has to say; at its end.</summary>
     public void Tell()
     {
+        Backlog.EndTurn();
+        if (Backlog.IsBehind) CallNext();
         _demands.Tell();
         _preemptions.Tell();
         Gates.Tell();
@@ -132,6 +140,9 @@ internal sealed class WaitingRoom
 
     /// <summary>Something is left for another call.</summary>
     public void CallSoon() => CallAt(_call.Now.After(Soon));
+
+    /// <summary>A long pass goes on as soon as the inputs have had their turn.</summary>
+    public void CallNext() => CallAt(_call.Now.Ticks);
 
     private void CallAt(long ticks)
     {

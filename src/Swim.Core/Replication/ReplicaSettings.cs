@@ -114,6 +114,9 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// <summary>A planner looks at a wait again after this time at the latest: its deadline is wall time, which may be set.</summary>
     internal TimeSpan SleepMax { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>How many timers or workflows a turn takes of work that grows with the backlog. Cheaper passes take a multiple.</summary>
+    internal int StepWorkflows { get; init; } = 128;
+
     /// <summary>True: until it is settled, the node opens the exchanges that this needs, and does not wait for their turn. Default false.</summary>
     public bool HastensSettling { get; init; }
 

@@ -20,6 +20,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     private RunSummary? _summary;
     private OpenWork? _work;
     private OwnActivity? _activity;
+    private RestingJob? _job;
+    private long _dueMs;
     private bool _isReviewed;
     private long _effectBytes;
 
@@ -38,6 +40,25 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     /// <summary>True while the states of its tasks are in memory.</summary>
     public bool IsAwake => _state is not null;
 
+    /// <summary>True for a job that waits, and whose states were dropped since its last change.</summary>
+    public bool IsRestingJob => _job is not null;
+
+    /// <summary>True for such a job if this node's planner has its timer or its place in the queue.</summary>
+    public bool IsPlanned => _job is not null && _isReviewed && _state?.IsTouched != true;
+
+    /// <summary>The sets and counts of the table that have it.</summary>
+    public RunSets Sets { get; set; }
+
+    /// <summary>True for a resting job that cannot start until after that time.</summary>
+    public bool IsDueAfter(long unixMs) => _job is { Activity: RunActivity.Scheduled or RunActivity.Retrying } && _dueMs > unixMs;
+
+    /// <summary>Has the planner look at all of it, without making its states now.</summary>
+    public void TouchAll()
+    {
+        _state?.TouchAll();
+        if (_job is not null) _isReviewed = false;
+    }
+
     /// <summary>Where every task stands. Null until a definition that can be read arrived.</summary>
     public RunState? State
     {
@@ -48,6 +69,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
             _table?.Note(this);
             cells.Charge(BytesOf(definition));
             _state = RunState.Of(cells, definition);
+            if (_job is not null && _isReviewed) _state.NoteSeen();
             CountEffects();
             return _state;
         }
@@ -70,6 +92,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     {
         get
         {
+            if (_job is not null) return OpenWork.Of(_job, _dueMs);
             if (_work is not null || !IsOpen) return _work;
             using var holding = cells.TakeInHand();
             return _work = OpenWork.Of(cells, State!);
@@ -81,6 +104,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     {
         get
         {
+            if (_job is not null) return OwnActivity.Of(_job, _dueMs);
             if (_activity is not null || !IsOpen) return _activity;
             using var holding = cells.TakeInHand();
             return _activity = OwnActivity.Of(cells, State!);
@@ -147,10 +171,27 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         if (Summary is null || Report is null) return;
         // It was reopened meanwhile, or holds children back: only its memory knows whom to wake.
         if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0 || _state.Memory.Held?.Count > 0)) return;
-        if (_state is not null) cells.Charge(-BytesOf(_state.Definition));
-        _state = null;
-        CountEffects();
-        cells.Rest();
+        DropStates();
+    }
+
+    /// <summary>The same for a job that waits. <paramref name="share"/> returns an equal value that others have already.</summary>
+    public void RestAsJob(Func<RestingJob, RestingJob> share)
+    {
+        if (_job is null && Report is not null)
+        {
+            (var job, _dueMs) = RestingJob.Of(cells, _state!, Summary!);
+            _job = share(job);
+            (_summary, _work, _activity) = (_job.Summary, null, null);
+        }
+
+        _isReviewed &= !_state!.IsTouched;
+        DropStates();
+    }
+
+    /// <inheritdoc/>
+    public void OnDecoded()
+    {
+        if (_summary is not null && !IsAwake && !IsGone) _table?.NoteDecoded(this);
     }
 
     /// <inheritdoc/>
@@ -160,6 +201,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         CountEffects();
         (_summary, _work, _isReviewed) = (null, null, false);
         _activity = null;
+        _job = null;
         // The parent shows how far its child is.
         if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
@@ -175,6 +217,14 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     }
 
     private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);
+
+    private void DropStates()
+    {
+        if (_state is not null) cells.Charge(-BytesOf(_state.Definition));
+        _state = null;
+        CountEffects();
+        cells.Rest();
+    }
 
     private void CountEffects()
     {

@@ -11,6 +11,9 @@ internal static partial class MergeReports
 {
     private static readonly MergeReport None = new([], [], null, 0, 0, 0);
 
+    // It says the same, but any further cell may change it.
+    private static readonly MergeReport OnlyRetries = None with { };
+
     /// <summary>The report; <see cref="MergeReport.IsEmpty"/> where nothing ran twice and nobody was given what lost.</summary>
     public static MergeReport Of(WorkflowCells cells, RunState run)
     {
@@ -19,6 +22,7 @@ internal static partial class MergeReports
             .Select(entry => Merge(run.Definition.Tasks[entry.Key.Task].Id, entry.Key.Generation, entry.Value)).OfType<TaskMerge>()
             .Concat(Outranked(cells, run)).OrderBy(merge => run.Definition.Find(merge.Task)!.Index).ToList();
         var consumers = cells.OfKind(CellKind.Inputs).Select(cell => Consumer(cells, run, cell)).OfType<FedConsumer>().ToList();
+        if (tasks.Count == 0 && consumers.Count == 0) return OnlyRetries;
         var latestMs = tasks.SelectMany(static task => task.Runs).Select(static told => told.Timestamp.PhysicalMs).DefaultIfEmpty().Max();
         return new MergeReport(tasks, consumers, null, latestMs, tasks.Count, consumers.Count).Cut(MergeReport.ShownMax);
     }

@@ -50,6 +50,20 @@ internal sealed class OpenWork
     /// <summary>True where all of <see cref="Ready"/> are scheduled for later, so that none is a backlog yet.</summary>
     public bool IsAllScheduled(long nowMs) => _ready is not null && !_hasUnscheduled && _dueMs > nowMs;
 
+    public static bool HasFailedOften(WorkflowCells cells, RunState run, TaskDefinition task) =>
+        cells.StatusOf(task.Index) is { } status
+        && status.Attempt - (run[task.Index] == TaskState.RetryWait ? 0 : 1) is >= AttemptsOfStuck and var ended
+        && ended - cells.SnoozesOf(task.Index, status.Generation) >= AttemptsOfStuck;
+
+    public static OpenWork Of(RestingJob job, long dueMs) => job.Need is not { } need ? Nothing : new()
+    {
+        Tasks = job.Summary.Tasks,
+        KeepsFailing = job.KeepsFailing,
+        _ready = new(1) { [need] = 1 },
+        _hasUnscheduled = job.Activity != RunActivity.Scheduled,
+        _dueMs = dueMs,
+    };
+
     public static OpenWork Of(WorkflowCells cells, RunState run)
     {
         var work = new OpenWork { _movedMs = cells.Created.PhysicalMs, Tasks = run.Definition.Tasks.Count };
@@ -63,8 +77,7 @@ internal sealed class OpenWork
         var (state, status) = (run[task.Index], cells.StatusOf(task.Index));
         _movedMs = Math.Max(_movedMs, status?.Timestamp.PhysicalMs ?? 0);
         if (state.IsTerminal()) return;
-        KeepsFailing |= status?.Attempt - (state == TaskState.RetryWait ? 0 : 1) is { } ended and >= AttemptsOfStuck
-            && ended - cells.SnoozesOf(task.Index, status!.Generation) >= AttemptsOfStuck;
+        KeepsFailing |= HasFailedOften(cells, run, task);
         if (state == TaskState.Running && cells.FollowedBy(task.Index, status) is { } followed) Follow(cells, task, status!, followed);
         if (task.IsControl || state is not (TaskState.Pending or TaskState.RetryWait) || !run.IsReadyByOwnCells(task)) return;
         _hasUnscheduled = _hasUnscheduled || OwnActivity.OfTask(cells, run, task).Activity != RunActivity.Scheduled;

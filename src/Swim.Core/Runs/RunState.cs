@@ -175,6 +175,9 @@ public sealed class RunState
         return isAll ? Definition.TopologicalOrder : touched;
     }
 
+    /// <summary>The planner has seen these states before they were dropped.</summary>
+    internal void NoteSeen() => _isAllTouched = false;
+
     /// <summary>Has the planner look at the task.</summary>
     public void Touch(int task)
     {

@@ -13,7 +13,7 @@ public static class WorkflowRuns
         public RunState? Run => DerivedRun.Of(cells).State;
 
         /// <summary>True when it can be run and a task of it has not ended.</summary>
-        public bool IsOpen => cells.Run is { } run && !run.Outcome.IsTerminal();
+        public bool IsOpen => DerivedRun.Of(cells).IsRestingJob || (cells.Run is { } run && !run.Outcome.IsTerminal());
 
         /// <summary>
         /// Who ran what twice and who was given a result that lost, derived once per change; null where nothing of that kind happened, and

@@ -21,6 +21,9 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
 
     public long HeldBytes { get; private set; }
 
+    /// <summary>The memory that a copy of its cells takes.</summary>
+    public long CopyBytes => HeldBytes + Workflows.Sum(static workflow => (long)workflow.SharedBytes);
+
     /// <summary>The cells of its workflows, and its tombstones, ascending by key.</summary>
     public IEnumerable<Cell> Cells => Tombstones.Count == 0
         ? Workflows.SelectMany(static workflow => workflow.All)
@@ -49,7 +52,7 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
 
         foreach (var (first, family) in families)
         {
-            if (family.HeldBytes > HistoryFormat.PackBytesMax) families.Remove(first);
+            if (family.CopyBytes > HistoryFormat.PackBytesMax) families.Remove(first);
         }
 
         return families;

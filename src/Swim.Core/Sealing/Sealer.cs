@@ -127,7 +127,10 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
             yield break;
         }
 
+        store.History.IsIndexing = true;
+        while (store.History.IsMemoryScanned) yield return Step.GoesOn;
         foreach (var step in Index(packed, store.History.Add(new HistoryFile(number, table) { IsFilling = true }))) yield return step;
+        store.History.IsIndexing = false;
     }
 
     // Chooses nothing where too little has ended.
@@ -141,7 +144,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
             foreach (var family in rules.FamiliesOf(bucket, Quiet, _isInUse).Values)
             {
                 if (batchBytes < BatchBytes) chosen.Add(family.Mark);
-                batchBytes += Math.Max(family.HeldBytes, FamilyBytesMin);
+                batchBytes += Math.Max(family.CopyBytes, FamilyBytesMin);
                 bytes += family.HeldBytes;
             }
 

@@ -28,7 +28,7 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
         {
             if (!IsOver(cells, bucket, HasEndedAhead(cells) ? long.MaxValue : endedByMs) || isInUse(cells.Id) || !IsSeen(cells, bucket)) return false;
             if (EarlierChildren.Has(call, cells)) return false;
-            if (!runs.MayHaveWork(cells.Id) || (!DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells))) return true;
+            if (!runs.MayHaveWork(DerivedRun.Of(cells)) || (!DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells))) return true;
             // Only its planner can settle that, and does so as soon as it has the cells.
             var planner = call.Placement.PlannerOf(cells.Bucket, cells.Level);
             isToPlan |= planner == call.Self;

@@ -67,7 +67,7 @@ public sealed class RunTableTests
         Assert.Equal(new[] { ended.Id, open.Id }.Order(), _table.Open);
         Fail(ended);
         Assert.Equal([open.Id], _table.Open);
-        Assert.Equal([open.Id], _table.OpenOf(open.Bucket));
+        Assert.Equal(1, _table.RunningCount);
         Assert.Equal(2, _table.Count);
     }
 

@@ -31,7 +31,7 @@ internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, in
         CellPayloads.Expect(fields >= Fields && key is { A: > 0 and < int.MaxValue, C: 0 });
         var rank = new EntryRank(Term.Read(ref reader), (int)key.A);
         var previous = reader.ReadUInt64();
-        var body = Blob.Read(ref reader);
+        var body = Blob.ReadShared(ref reader);
         return (new JournalEntry(key.B, rank, previous, body.Length) { RewindsTo = fields > Fields ? reader.ReadIndex() : null }, body);
     }
 

@@ -12,6 +12,10 @@ internal sealed class KeyIndex
 
     public bool Has(ulong keyPlace) => _byKey.ContainsKey(keyPlace);
 
+    /// <summary>True if no other workflow in memory can have its key.</summary>
+    public bool HasOnly(WorkflowCells cells) => _byKey.GetValueOrDefault(cells.KeyPlace) is { Count: 1 } ids && ids.Min == cells.Id
+        && cells.Home!.WorkflowsAt(cells.KeyPlace).Count == 0;
+
     /// <summary>Returns a copy, in ascending order.</summary>
     public List<WorkflowId> Of(ulong keyPlace) => _byKey.TryGetValue(keyPlace, out var ids) ? [.. ids] : [];
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
@@ -15,8 +16,14 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     public const int RunCellsMax = 128;
 
     private const int FirstRows = 4;
+    // Whoever copies a workflow makes its payloads whole again, so one of many cells must be counted at that size.
+    private const int SharingCellsMax = 16;
+
     private CellPages _pages = pages;
-    private Run[] _runs = [new Run { Rows = [] }];
+    private Run _only = new() { Rows = [] };
+
+    // It is null until there are two runs, and then has them all.
+    private Run[]? _many;
     private int _runCount = 1;
 
     // A bit for each kind that was ever put. Some kinds share one.
@@ -28,6 +35,17 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     /// <summary>All cells, ascending. It must not change meanwhile.</summary>
     public IEnumerable<Cell> All => From(new CellSpot(0, 0, false));
 
+    public WorkflowId Workflow => workflow;
+
+    /// <summary>The memory that its payloads save by templates.</summary>
+    public int SharedBytes { get; private set; }
+
+    private Span<Run> Runs => _many is null ? new Span<Run>(ref _only) : _many;
+
+    /// <summary>Returns the stamp of the only cell of that kind without decoding it, or null.</summary>
+    public HlcTimestamp? TimestampOf(CellKind kind) =>
+        Locate(kind, default) is { IsFound: true } spot ? _pages[Runs[spot.Run].Rows[spot.Index]].Timestamp : null;
+
     /// <summary>False where it has no cell of that kind. Most workflows have few kinds, and are asked for many.</summary>
     public bool MayHave(CellKind kind) => (_kinds & BitOf(kind)) != 0;
 
@@ -35,8 +53,8 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     public bool TryKeepDecoded()
     {
         if (_decoded is not null || _runCount > 1) return false;
-        _decoded = new List<Cell?>(_runs[0].Count + (2 * FirstRows));
-        CollectionsMarshal.SetCount(_decoded, _runs[0].Count);
+        _decoded = new List<Cell?>(Runs[0].Count + (2 * FirstRows));
+        CollectionsMarshal.SetCount(_decoded, Runs[0].Count);
         return true;
     }
 
@@ -46,7 +64,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     public CellSpot Locate(CellKind kind, Subkey subkey)
     {
         var run = RunOf(kind, subkey);
-        var rows = _runs[run].Rows.AsSpan(0, _runs[run].Count);
+        var rows = Runs[run].Rows.AsSpan(0, Runs[run].Count);
         // Frames bring them in their order.
         if (rows.Length > 0 && _pages[rows[^1]].CompareTo(kind, subkey) < 0) return new CellSpot(run, rows.Length, false);
         var (from, to) = (0, rows.Length);
@@ -69,13 +87,13 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     public Cell? Before(CellSpot spot)
     {
         if (spot.Index > 0) return CellAt(spot.Run, spot.Index - 1);
-        return spot.Run > 0 ? CellAt(spot.Run - 1, _runs[spot.Run - 1].Count - 1) : null;
+        return spot.Run > 0 ? CellAt(spot.Run - 1, Runs[spot.Run - 1].Count - 1) : null;
     }
 
     /// <summary>The cell at that place or the next after it; null at the end.</summary>
     public Cell? Next(CellSpot spot)
     {
-        if (spot.Index < _runs[spot.Run].Count) return CellAt(spot.Run, spot.Index);
+        if (spot.Index < Runs[spot.Run].Count) return CellAt(spot.Run, spot.Index);
         return spot.Run + 1 < _runCount ? CellAt(spot.Run + 1, 0) : null;
     }
 
@@ -84,49 +102,60 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     {
         for (var (run, index) = (spot.Run, spot.Index); run < _runCount; (run, index) = (run + 1, 0))
         {
-            for (; index < _runs[run].Count; index++) yield return CellAt(run, index);
+            for (; index < Runs[run].Count; index++) yield return CellAt(run, index);
         }
     }
 
     /// <summary>Puts a cell where <see cref="Locate"/> said, in the place of the one that is there.</summary>
     public void Put(CellSpot spot, Cell cell)
     {
-        if (spot.IsFound) _pages.Remove(_runs[spot.Run].Rows[spot.Index]);
-        var row = _pages.Add(cell);
+        if (spot.IsFound) FreeRow(spot);
+        var row = _pages.Add(cell, mayShare: _runCount == 1 && Runs[0].Count < SharingCellsMax);
+        SharedBytes += _pages.SharedBytesOf(row);
         _kinds |= BitOf(cell.Key.Kind);
         if (spot.IsFound) _decoded?[spot.Index] = cell;
         else _decoded?.Insert(spot.Index, cell);
-        if (spot.IsFound) _runs[spot.Run].Rows[spot.Index] = row;
-        else if (_runs[spot.Run].Count < RunCellsMax) _runs[spot.Run].Insert(spot.Index, row);
+        if (spot.IsFound) Runs[spot.Run].Rows[spot.Index] = row;
+        else if (Runs[spot.Run].Count < RunCellsMax) Runs[spot.Run].Insert(spot.Index, row);
         else PutIntoFull(spot, row);
     }
 
     /// <summary>Takes out the cell there.</summary>
     public void Remove(CellSpot spot)
     {
-        _pages.Remove(_runs[spot.Run].Rows[spot.Index]);
-        _runs[spot.Run].Remove(spot.Index);
+        FreeRow(spot);
+        Runs[spot.Run].Remove(spot.Index);
         _decoded?.RemoveAt(spot.Index);
-        if (_runs[spot.Run].Count > 0 || _runCount == 1) return;
+        if (Runs[spot.Run].Count > 0 || _runCount == 1) return;
         _runCount--;
-        Array.Copy(_runs, spot.Run + 1, _runs, spot.Run, _runCount - spot.Run);
-        _runs[_runCount] = default;
+        Runs[(spot.Run + 1)..(_runCount + 1)].CopyTo(Runs[spot.Run..]);
+        Runs[_runCount] = default;
     }
 
     /// <summary>Moves the cells to other pages.</summary>
     public void MoveTo(CellPages pages)
     {
-        foreach (var run in _runs.AsSpan(0, _runCount))
+        foreach (var run in Runs[.._runCount])
         {
-            foreach (ref var row in run.Rows.AsSpan(0, run.Count))
-            {
-                var cell = _pages.CellAt(row, workflow);
-                _pages.Remove(row);
-                row = pages.Add(cell);
-            }
+            foreach (ref var row in run.Rows.AsSpan(0, run.Count)) row = _pages.MoveTo(pages, row);
         }
 
         _pages = pages;
+    }
+
+    /// <summary>Gives its rows to others. It can still be read, but not changed.</summary>
+    public void Detach()
+    {
+        var rows = 0;
+        foreach (var run in Runs[.._runCount]) rows += run.Count;
+        MoveTo(_pages.Detached(rows));
+    }
+
+    private void FreeRow(CellSpot spot)
+    {
+        var row = Runs[spot.Run].Rows[spot.Index];
+        SharedBytes -= _pages.SharedBytesOf(row);
+        _pages.Remove(row);
     }
 
     // Kinds below 128 share 40 of the bits, and the others 24.
@@ -134,7 +163,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
 
     private Cell CellAt(int run, int index) => _decoded is null ? Decode(run, index) : _decoded[index] ??= Decode(run, index);
 
-    private Cell Decode(int run, int index) => _pages.CellAt(_runs[run].Rows[index], workflow);
+    private Cell Decode(int run, int index) => _pages.CellAt(Runs[run].Rows[index], workflow);
 
     // What comes in order fills its runs; what does not halves them.
     private void PutIntoFull(CellSpot spot, int row)
@@ -142,16 +171,17 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         DropDecoded();
         var isEnd = spot is { Index: RunCellsMax } && spot.Run == _runCount - 1;
         var half = isEnd ? RunCellsMax : RunCellsMax / 2;
-        OpenRun(spot.Run + 1, _runs[spot.Run].CutFrom(half));
+        OpenRun(spot.Run + 1, Runs[spot.Run].CutFrom(half));
         var (run, index) = spot.Index < half || (spot.Index == half && !isEnd) ? (spot.Run, spot.Index) : (spot.Run + 1, spot.Index - half);
-        _runs[run].Insert(index, row);
+        Runs[run].Insert(index, row);
     }
 
     private void OpenRun(int at, Run run)
     {
-        if (_runCount == _runs.Length) Array.Resize(ref _runs, _runCount * 2);
-        Array.Copy(_runs, at, _runs, at + 1, _runCount - at);
-        _runs[at] = run;
+        _many ??= [_only];
+        if (_runCount == _many.Length) Array.Resize(ref _many, _runCount * 2);
+        Array.Copy(_many, at, _many, at + 1, _runCount - at);
+        Runs[at] = run;
         _runCount++;
     }
 
@@ -162,7 +192,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         while (from < to)
         {
             var middle = (from + to) >> 1;
-            if (_pages[_runs[middle].Rows[0]].CompareTo(kind, subkey) <= 0) from = middle + 1;
+            if (_pages[Runs[middle].Rows[0]].CompareTo(kind, subkey) <= 0) from = middle + 1;
             else to = middle;
         }
 

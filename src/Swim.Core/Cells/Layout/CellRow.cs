@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -12,24 +14,46 @@ namespace Swim.Core.Cells;
 internal struct CellRow
 {
     /// <summary>Longest payload that stands in the row.</summary>
-    public const int PayloadBytesMax = 46;
+    public const int PayloadBytesMax = 45;
+
+    private const byte LongMark = byte.MaxValue;
 
     private Subkey _subkey;
     private HlcTimestamp _stamp;
     private NodeId _node;
     private Dot _dot;
-    private ulong _valueHash;
     private CellKind _kind;
     private byte _length;
+    private byte _template;
     private ShortPayload _payload;
 
-    /// <summary>Takes over the value of a cell; a payload that is too long is left out.</summary>
-    public void Set(Cell cell)
+    public readonly HlcTimestamp Timestamp => _stamp;
+
+    /// <summary>Unless this is 0, the bytes are a <see cref="PayloadDelta"/> from the template with this number.</summary>
+    public readonly byte Template => _template;
+
+    /// <summary>True if the bytes are kept beside the row.</summary>
+    public readonly bool IsLong => _length == LongMark;
+
+    /// <summary>The bytes of a row that is not long.</summary>
+    [UnscopedRef]
+    public readonly ReadOnlySpan<byte> Bytes => _payload[.._length];
+
+    /// <summary>Where the bytes of a long row are kept.</summary>
+    public int Slot
     {
-        (_subkey, _stamp, _node, _dot, _valueHash, _kind) = (cell.Key.Subkey, cell.Timestamp, cell.Node, cell.Dot, cell.ValueHash, cell.Key.Kind);
-        var payload = cell.PayloadBytes;
-        _length = (byte)(payload.Length <= PayloadBytesMax ? payload.Length : 0);
-        payload.AsSpan(0, _length).CopyTo(_payload);
+        readonly get => MemoryMarshal.Read<int>(_payload[sizeof(ulong)..]);
+        set => MemoryMarshal.Write(_payload[sizeof(ulong)..], value);
+    }
+
+    /// <summary>Takes over the value of a cell. In the place of bytes that are too long it keeps the cell's hash.</summary>
+    public void Set(Cell cell, ReadOnlySpan<byte> bytes, byte template)
+    {
+        (_subkey, _stamp, _node, _dot, _kind) = (cell.Key.Subkey, cell.Timestamp, cell.Node, cell.Dot, cell.Key.Kind);
+        _template = template;
+        _length = bytes.Length <= PayloadBytesMax ? (byte)bytes.Length : LongMark;
+        if (IsLong) MemoryMarshal.Write(_payload, cell.ValueHash);
+        else bytes.CopyTo(_payload);
     }
 
     /// <summary>Orders by kind and subkey.</summary>
@@ -39,9 +63,8 @@ internal struct CellRow
         return order != 0 ? order : _subkey.CompareTo(subkey);
     }
 
-    /// <summary>The cell; <paramref name="longPayload"/> is what was left out, or null.</summary>
-    public readonly Cell ToCell(WorkflowId workflow, byte[]? longPayload) =>
-        new(new CellKey(workflow, _kind, _subkey), _stamp, _node, _dot, longPayload ?? _payload[.._length].ToArray(), _valueHash);
+    public readonly Cell ToCell(WorkflowId workflow, byte[] payload) =>
+        new(new CellKey(workflow, _kind, _subkey), _stamp, _node, _dot, payload, IsLong ? MemoryMarshal.Read<ulong>(_payload) : 0);
 
     [InlineArray(PayloadBytesMax)]
     private struct ShortPayload

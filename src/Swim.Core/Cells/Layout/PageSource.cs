@@ -11,13 +11,17 @@ internal readonly record struct CellPage(CellRow[] Slab, int From)
 /// Gives pages to the buckets of a node, cut from arrays that grow with what is held. The runtime copies no pinned array, and looks into none of these, which have no
 /// references. It is asked for few: while it goes through the old generation, whoever wants another of that kind has to step back.
 /// </summary>
-/// <param name="isBrief">True for cells that are about to go: their arrays are not pinned, and die young.</param>
-internal sealed class PageSource(bool isBrief = false)
+internal sealed class PageSource
 {
     private const int SlabRowsMax = 1_024 * CellPage.Rows;
     private readonly Stack<CellPage> _free = [];
     private CellRow[] _slab = [];
     private int _used;
+
+    public PayloadTemplates Templates { get => field ??= new(); private init; }
+
+    /// <summary>A source for exactly so many cells that are about to go. Its array is not pinned, and dies young.</summary>
+    public PageSource Detached(int rows) => new() { Templates = Templates, _slab = new CellRow[rows] };
 
     /// <summary>A page; what stands in it has no meaning.</summary>
     public CellPage Take()
@@ -26,7 +30,7 @@ internal sealed class PageSource(bool isBrief = false)
         if (_used == _slab.Length)
         {
             var rows = Math.Clamp(_slab.Length * 2, CellPage.Rows, SlabRowsMax);
-            (_slab, _used) = (GC.AllocateUninitializedArray<CellRow>(rows, pinned: !isBrief), 0);
+            (_slab, _used) = (GC.AllocateUninitializedArray<CellRow>(rows, pinned: true), 0);
         }
 
         _used += CellPage.Rows;

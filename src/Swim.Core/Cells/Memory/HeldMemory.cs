@@ -15,7 +15,7 @@ internal sealed class HeldMemory
     public const int OfBucket = 2_500;
 
     /// <summary>A workflow at rest, beside its cells.</summary>
-    public const int OfWorkflow = 900;
+    public const int OfWorkflow = 720;
 
     /// <summary>The derived state of a workflow that runs, or that somebody looks at.</summary>
     public const int OfRun = 1_500;
@@ -44,15 +44,18 @@ internal sealed class HeldMemory
     // With the set of its buckets, and without its blocks.
     private const int OfHistoryFile = 1_200;
 
-    private const int OfRow = 112;
-    private const int OfLongPayload = 72;
+    private const int OfRow = 104;
+    private const int OfLongPayload = 40;
 
     private readonly Dictionary<WorkflowId, long> _ofChildren = [];
     private readonly Dictionary<WorkflowDefinition, (int Users, long Bytes)> _definitions = new(ReferenceEqualityComparer.Instance);
 
     public long Bytes { get; private set; }
 
-    public static int Of(Cell cell) => OfRow + (cell.Payload.Length > CellRow.PayloadBytesMax ? OfLongPayload + cell.Payload.Length : 0);
+    /// <summary>A cell that shares nothing with a template.</summary>
+    public static int Of(Cell cell) => OfRow + OfPayload(cell.Payload.Length);
+
+    public static int OfPayload(int length) => length > CellRow.PayloadBytesMax ? OfLongPayload + length : 0;
 
     /// <summary>A history file's table, and a bit for each pack.</summary>
     public static int Of(HistoryTable? table) => OfHistoryFile + (table is null ? 0

@@ -36,6 +36,12 @@ internal sealed class HistoryFiles(HeldMemory memory)
     /// <summary>True while the disk has only the room that deleting needs.</summary>
     public bool IsDiskShort { get; set; }
 
+    /// <summary>True while a list or count goes through the memory in steps. No new file is indexed meanwhile.</summary>
+    public bool IsMemoryScanned { get; set; }
+
+    /// <summary>True from when a new file is written until its workflows have left the memory. No such scan begins meanwhile.</summary>
+    public bool IsIndexing { get; set; }
+
     public bool IsCheckpointUnderWay { get; set; }
 
     /// <summary>The files that no checkpoint names any more.</summary>

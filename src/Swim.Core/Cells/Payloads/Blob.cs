@@ -20,6 +20,8 @@ public sealed class Blob
     /// <summary>Largest blob: what a log record and a message between nodes hold.</summary>
     public const int BytesMax = WorkflowLimits.DefinitionBytesMax;
 
+    private static readonly Blob Empty = new(default, 0, 0);
+
     private readonly ReadOnlyMemory<byte> _inline;
     private readonly UInt128 _hash;
 
@@ -99,14 +101,22 @@ public sealed class Blob
         writer.Write((ulong)_hash);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>Reads what <see cref="Write"/> wrote, and copies its bytes. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
     public static Blob Read(ref MessagePackReader reader)
+    {
+        var blob = ReadShared(ref reader);
+        return blob.ChunkCount == 0 ? Of(blob._inline.ToArray()) : blob;
+    }
+
+    /// <summary>The same without a copy, for the payload of a cell, which never changes.</summary>
+    internal static Blob ReadShared(ref MessagePackReader reader)
     {
         if (reader.NextMessagePackType != MessagePackType.Array)
         {
             var bytes = reader.ReadBytes();
             Expect(bytes is { Length: <= InlineBytesMax });
-            return new Blob(bytes!.Value.ToArray(), (int)bytes.Value.Length, 0);
+            if (bytes is { IsEmpty: true }) return Empty;
+            return new Blob(bytes!.Value.IsSingleSegment ? bytes.Value.First : bytes.Value.ToArray(), (int)bytes.Value.Length, 0);
         }
 
         Expect(reader.ReadArrayHeader() == 3);

@@ -75,6 +75,9 @@ public static class CellPayloads
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _spare;
 
+    [ThreadStatic]
+    private static string? _lastNamespace;
+
     /// <summary>Bytes of a definition.</summary>
     public static byte[] Encode(DefinitionValue value) => Write((ref MessagePackWriter writer) =>
     {
@@ -112,7 +115,7 @@ public static class CellPayloads
     public static Blob Plan(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
-        return Blob.Read(ref reader);
+        return Blob.ReadShared(ref reader);
     }
 
     /// <summary>Bytes of a phase within a generation of the workflow.</summary>
@@ -213,7 +216,7 @@ public static class CellPayloads
             case CellKind.MemberRemoved: SystemCells.ReadRemoval(cell.Key, ref reader); break;
             case CellKind.Submitter or CellKind.Canceller: Principal.Read(ref reader); break;
             case CellKind.LevelRaised: SystemCells.ReadLevel(cell.Key, ref reader); break;
-            case CellKind.Plan: Blob.Read(ref reader); break;
+            case CellKind.Plan: Blob.ReadShared(ref reader); break;
             case CellKind.Lineage: Lineage.Read(ref reader); break;
             case CellKind.Effect: EffectFact.Read(ref reader); break;
             case CellKind.SagaVerdict: SagaVerdicts.Read(ref reader); break;
@@ -264,13 +267,20 @@ public static class CellPayloads
     {
         var fields = reader.ReadArrayHeader();
         Expect(fields >= 5);
-        var @namespace = reader.ReadString() ?? "";
+        var @namespace = ReadNamespace(ref reader);
         var key = reader.ReadString() ?? "";
         var ack = (AckLevel)reader.ReadByte();
-        var value = new DefinitionValue(@namespace, key, ack, Blob.Read(ref reader), Blob.Read(ref reader));
+        var value = new DefinitionValue(@namespace, key, ack, Blob.ReadShared(ref reader), Blob.ReadShared(ref reader));
         if (fields > 5) value = value with { Voters = ReadVoters(ref reader) };
         var hasTerms = fields >= FieldsWithTerms && reader.NextMessagePackType == MessagePackType.Array;
         return hasTerms ? value with { Terms = JobTerms.Read(ref reader) } : value;
+    }
+
+    // Summaries and counts keep the name, so the workflows of a namespace should share one string.
+    private static string ReadNamespace(ref MessagePackReader reader)
+    {
+        var name = reader.ReadString() ?? "";
+        return name == _lastNamespace ? _lastNamespace : _lastNamespace = name;
     }
 
     private static NodeId[] ReadVoters(ref MessagePackReader reader)

@@ -70,7 +70,7 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
             SagaChild = reader.ReadId(),
             IsUndoneIfUnknown = reader.ReadBoolean(),
             Given = reader.ReadList(GivenEnd.Read),
-            Output = Blob.Read(ref reader),
+            Output = Blob.ReadShared(ref reader),
             End = fields > Fields ? (ClaimEnd)reader.ReadByte() : ClaimEnd.Untracked,
         };
     }

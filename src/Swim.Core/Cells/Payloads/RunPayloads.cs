@@ -126,7 +126,7 @@ public static class RunPayloads
         CellPayloads.Expect(reader.ReadArrayHeader() >= 5);
         var (generation, attempt) = (reader.ReadInt32(), reader.ReadInt32());
         CellPayloads.Expect(generation >= 0 && attempt >= 0);
-        return new ResultValue(generation, attempt, new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), Blob.Read(ref reader))
+        return new ResultValue(generation, attempt, new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), Blob.ReadShared(ref reader))
         {
             NamesChild = attempt == NoAttempt,
         };

@@ -57,7 +57,7 @@ internal sealed class ClaimGrants(
     public void Pause(WorkflowCells cells, TaskDefinition task, TimeSpan time)
     {
         waiting.Leave(new TaskRef(cells.Id, task.Index));
-        waiting.Retries.Add(new TaskRef(cells.Id, task.Index), time);
+        waiting.Retries.Add(new TaskRef(cells.Id, task.Index), time, isCritical: task.Scheduling.Priority == Priority.Critical);
     }
 
     /// <summary>

@@ -39,8 +39,8 @@ internal sealed class Agenda(Deadlines deadlines, TimeSpan sleepMax)
     /// <summary>When cells that are on their way may have arrived.</summary>
     public void Later(WorkflowId workflow, int task = Work) => deadlines.Add(new TaskRef(workflow, task), Patience);
 
-    public void After(long ms, WorkflowId workflow, int task = Timeout) =>
-        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(ms, sleepMax.TotalMilliseconds)));
+    public void After(long ms, WorkflowId workflow, int task = Timeout, bool isCritical = false) =>
+        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(ms, sleepMax.TotalMilliseconds)), isCritical);
 
     public void Drop(WorkflowId workflow, int task = Timeout) => deadlines.Remove(new TaskRef(workflow, task));
 }

@@ -87,7 +87,8 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
     private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait, ControlEnd then)
     {
         if (status.State.IsTerminal() || wait.DeadlineMs == 0 || store.System.Pause.IsOn) return;
-        if (wait.DeadlineMs > call.Now.WallMs) agenda.After(wait.DeadlineMs - call.Now.WallMs, cells.Id, task.Index);
+        var isCritical = cells.Definition!.Tasks[^1].Scheduling.Priority == Priority.Critical;
+        if (wait.DeadlineMs > call.Now.WallMs) agenda.After(wait.DeadlineMs - call.Now.WallMs, cells.Id, task.Index, isCritical);
         else controls.Settle(cells, task, status, then);
     }
 }

@@ -41,12 +41,6 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         if (_held.Count > 0 && _held.Remove(task, out var held)) held.Entry.Waiting.Remove(held.Place);
     }
 
-    /// <summary>Those workflows have ended, or others plan them now.</summary>
-    public void Drop(IReadOnlySet<WorkflowId> workflows)
-    {
-        foreach (var task in _held.Keys.Where(task => workflows.Contains(task.Workflow)).ToList()) Leave(task);
-    }
-
     /// <summary>An attempt is claimed. Gives who is to be told of its end; null without a breaker.</summary>
     public Action<AttemptHealth>? OnClaimed(TaskTerms terms, int attempt)
     {

@@ -82,11 +82,11 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         _trials.Release(task);
     }
 
-    /// <summary>Those workflows have ended, or others plan them now.</summary>
-    public void Drop(IReadOnlySet<WorkflowId> workflows)
+    /// <summary>Its workflow has ended, or another node plans it now.</summary>
+    public void Drop(TaskRef task)
     {
-        foreach (var task in _passages.Keys.Where(task => workflows.Contains(task.Workflow))) Close(task, IsHandedOver(task));
-        foreach (var task in _trials.Tasks.Where(task => workflows.Contains(task.Workflow))) _trials.Release(task, IsHandedOver(task));
+        if (_passages.ContainsKey(task)) Close(task, IsHandedOver(task));
+        if (_trials.Tasks.Contains(task)) _trials.Release(task, IsHandedOver(task));
     }
 
     /// <summary>Why a limit cancels the task; null where none does.</summary>

@@ -11,9 +11,16 @@ namespace Swim.Core.Planning.Queue;
 internal sealed class Backlog(ReplicaCall call, CellStore store)
 {
     private const double ComeBackSecondsMax = 30;
+    private const int LooksPerPlan = 8;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<WorkflowId, (string Namespace, int Workflows, int Tasks)> _counts = [];
+    // The pause between two passes grows with their length, so that they take a fixed share of the time.
+    private static readonly TimeSpan PausePerWorkflow = TimeSpan.FromMicroseconds(100);
+
+    private readonly PagedSet<Counted> _counts = new();
+    private WorkflowId? _next;
+    private long _passTicks;
+    private bool _hasStepped;
     private (long SinceTicks, long Started, double PerSecond) _rate;
     private object? _placement;
 
@@ -31,29 +38,47 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
     private TimeSpan ComeBack => TimeSpan.FromSeconds(
         Math.Min(ComeBackSecondsMax, Math.Ceiling((Count - call.Settings.BacklogMax + 1) / Math.Max(1, _rate.PerSecond))));
 
+    /// <summary>True while it looks for workflows that this node plans no more.</summary>
+    public bool IsBehind => _next is not null;
+
+    /// <summary>True for an open workflow that has been planned here.</summary>
+    public bool Has(WorkflowId workflow) => _counts.Find(new Counted(workflow)) is not null;
+
+    public void EndTurn() => _hasStepped = false;
+
     /// <summary>The workflow was planned.</summary>
     public void Follow(WorkflowCells cells, RunState run)
     {
         var (count, hasEnded) = (cells.AwaitsParent ? 0 : CountOf(run), run.Outcome.IsTerminal());
-        var isNew = !_counts.TryGetValue(cells.Id, out var before) && cells.Lineage is null;
+        var known = _counts.Find(new Counted(cells.Id));
+        var before = known.GetValueOrDefault();
+        var isNew = known is null && cells.Lineage is null;
         var (more, workflows) = (count - before.Tasks, hasEnded || cells.Lineage is not null ? 0 : 1);
         Count += more;
         _rate.Started += Math.Max(0, -more);
         Shares.Add(cells.Submission!.Namespace, workflows - before.Workflows, more, isNew ? cells.Id : null);
-        if (hasEnded) _counts.Remove(cells.Id);
-        else _counts[cells.Id] = (cells.Submission.Namespace, workflows, count);
+        if (hasEnded) _counts.Remove(new Counted(cells.Id));
+        else _counts.Put(new Counted(cells.Id, cells.Submission.Namespace, workflows, count, run.Definition.Tasks.Count));
     }
 
-    /// <summary>Takes out the workflows that this node plans no more; null for none. Looks only now and then.</summary>
-    public HashSet<WorkflowId>? TakeGone()
+    /// <summary>
+    /// Takes out workflows that this node plans no more, and returns their tasks, or null. It looks after a change of members and now and
+    /// then, a step in each turn.
+    /// </summary>
+    public IEnumerable<TaskRef>? TakeGone()
     {
         var passed = call.Now.Since(_rate.SinceTicks);
         if (passed >= Period) _rate = (call.Now.Ticks, 0, _rate.Started / passed.TotalSeconds);
-        else if (ReferenceEquals(_placement, call.Placement)) return null;
-        _placement = call.Placement;
-        var gone = _counts.Keys.Where(IsGone).ToHashSet();
-        foreach (var id in gone) Drop(id);
-        return gone.Count > 0 ? gone : null;
+        if (_next is null && (call.Now.Ticks >= _passTicks || !ReferenceEquals(_placement, call.Placement))) BeginPass();
+        if (_next is not { } first || _hasStepped) return null;
+
+        var length = call.Settings.StepWorkflows * LooksPerPlan;
+        var step = _counts.From(new Counted(first)).Take(length).ToList();
+        _next = step.Count == length ? step[^1].Id : null;
+        _hasStepped = IsBehind;
+        var gone = step.FindAll(counted => IsGone(counted.Id));
+        gone.ForEach(Drop);
+        return gone.SelectMany(static counted => Enumerable.Range(0, counted.AllTasks).Select(task => new TaskRef(counted.Id, task)));
     }
 
     // A job that is not due yet asks nothing of the workers.
@@ -61,14 +86,27 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         ? 0
         : run.CountOf(TaskState.Pending) + run.CountOf(TaskState.RetryWait);
 
-    private void Drop(WorkflowId id)
+    private void BeginPass()
     {
-        _counts.Remove(id, out var gone);
+        _placement = call.Placement;
+        _next = default(WorkflowId);
+        _passTicks = call.Now.After(new TimeSpan(Math.Max(Period.Ticks, _counts.Count * PausePerWorkflow.Ticks)));
+    }
+
+    private void Drop(Counted gone)
+    {
+        _counts.Remove(gone);
+        if (store.Find(gone.Id) is { } cells) DerivedRun.Of(cells).TouchAll();
         Count -= gone.Tasks;
         Shares.Add(gone.Namespace, -gone.Workflows, -gone.Tasks);
     }
 
     // One may have ended while this node was not ready to plan. A child of a deleted workflow stays until it is collected.
-    private bool IsGone(WorkflowId id) =>
-        store.Find(id) is not { Run: { } run, Root: not null } cells || !call.Plans(cells) || run.Outcome.IsTerminal();
+    private bool IsGone(WorkflowId id) => store.Find(id) is not { IsOpen: true, Root: not null } cells || !call.Plans(cells);
+
+    private readonly record struct Counted(WorkflowId Id, string Namespace = "", int Workflows = 0, int Tasks = 0, int AllTasks = 0)
+        : IComparable<Counted>
+    {
+        public int CompareTo(Counted other) => Id.CompareTo(other.Id);
+    }
 }

@@ -50,12 +50,6 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
     public Dictionary<TaskRef, int> AheadOf(IEnumerable<TaskRef> tasks) => tasks.Select(Tasks.Find).OfType<SlotQueue.Entry>()
         .GroupBy(static entry => entry.Line.Scope).SelectMany(pool => AheadOf(pool.Key, [.. pool.OrderBy(OrderOf)])).ToDictionary();
 
-    /// <summary>Forgets the tasks of those workflows.</summary>
-    public void Drop(IReadOnlySet<WorkflowId> workflows)
-    {
-        foreach (var entry in Tasks.Entries.Where(entry => workflows.Contains(entry.Item.Workflow)).ToList()) Leave(entry.Item);
-    }
-
     // Which slots the task may have, as members and workers are now.
     private SlotWish WishOf(TaskTerms terms)
     {

@@ -206,6 +206,7 @@ internal sealed class GarbageCollector(
     private bool IsDue(WorkflowCells cells, HlcTimestamp horizon)
     {
         if (cells.Lineage is { } lineage && !InjectedBugs.Is(Mutant.ChildCollectedAlone)) return IsOrphan(cells, lineage.Parent);
+        if (DerivedRun.Of(cells).IsRestingJob) return false;
         var nowMs = InjectedBugs.Is(Mutant.CollectedUnheard) ? call.Now.WallMs : _horizon.SlowestMs;
         var ageMs = nowMs - cells.Created.PhysicalMs;
         if (ageMs <= 2 * call.Settings.Forgetting.Grace.TotalMilliseconds || cells.Submission is null) return false;
@@ -244,7 +245,8 @@ internal sealed class GarbageCollector(
         foreach (var id in fragments) call.Outbox.Notify(new WorkflowSetAside(id));
 
         bool IsOldFragment(WorkflowCells cells) =>
-            cells.Find(CellKind.Definition, default) is null && bucket.Sealed?.MayHave(cells.Id.Place) != true
+            cells.Created == HlcTimestamp.Zero && cells.Find(CellKind.Definition, default) is null
+            && bucket.Sealed?.MayHave(cells.Id.Place) != true
             && cells.All.All(cell => cell.Timestamp < horizon);
     }
 

@@ -23,6 +23,14 @@ internal sealed class OwnActivity
     /// <summary>The index of the task whose backoff ends first, or null.</summary>
     public int? RetryingTask { get; private set; }
 
+    public static OwnActivity Of(RestingJob job, long dueMs) => job.Activity switch
+    {
+        RunActivity.Queued => new() { _queuedMs = dueMs },
+        RunActivity.Retrying => new() { _retryingMs = dueMs, RetryingTask = job.Summary.Ended },
+        RunActivity.Scheduled => new() { _scheduledMs = dueMs },
+        _ => new() { _isRunning = job.Activity == RunActivity.Running },
+    };
+
     public static OwnActivity Of(WorkflowCells cells, RunState run)
     {
         var own = new OwnActivity();

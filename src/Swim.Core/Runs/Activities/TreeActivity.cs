@@ -18,7 +18,7 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         var (found, isPaused) = (new TreeActivity(DueActivity.Waiting, cells), cells.IsPaused);
         found = found.With(cells, nowMs, isPaused);
         if (found.Due.Activity == RunActivity.Queued && cells.Predecessor is not null) return new(DueActivity.Waiting, cells);
-        if (cells.Run!.Effects is not { } book) return found;
+        if (!DerivedRun.Of(cells).Summary!.HasUndos || cells.Run!.Effects is not { } book) return found;
         foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started))
         {
             if (found.Due == DueActivity.Running) break;

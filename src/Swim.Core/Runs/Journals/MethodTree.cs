@@ -14,7 +14,7 @@ internal static class MethodTree
     extension(WorkflowCells cells)
     {
         /// <summary>It is null unless this is the run of a workflow method.</summary>
-        public MethodRun? Method => cells.Definition?.Method is null ? null : cells.Run!.Method;
+        public MethodRun? Method => DerivedRun.Of(cells).IsRestingJob || cells.Definition?.Method is null ? null : cells.Run!.Method;
 
         /// <summary>The run of the workflow method to whose tree it belongs, or null.</summary>
         public WorkflowCells? MethodRoot => cells.Level >= JournalLimits.Level && cells.Root is { Definition.Method: not null } root ? root : null;

@@ -13,7 +13,7 @@ namespace Swim.Core.Sealing.Search;
 /// null and calls <c>later</c>: with the page, or with null where the files could not be searched.
 /// </summary>
 internal sealed class HistoryLister(
-    ReplicaCall call, CellStore store, WorkflowLister lister, Overviews overviews, HistoryJobs jobs, PackLoads loads)
+    ReplicaCall call, CellStore store, WorkflowLister lister, Overviews overviews, RunScans scans, HistoryJobs jobs, PackLoads loads)
 {
     private const int WaitingMax = 64;
 
@@ -31,15 +31,20 @@ internal sealed class HistoryLister(
         var isSearched = store.History.HasAlive && SearchFiles.SectionsFor(list).Length > 0;
         if (isSearched && PacksFor(list, served) is { } packs)
         {
-            if (packs.TrueForAll(pack => store.Find(pack.Bucket)!.IsLoaded(pack))) return lister.List(list, served, missing);
+            if (packs.TrueForAll(pack => store.Find(pack.Bucket)!.IsLoaded(pack))) return lister.ListById(list, served, missing);
             return loads.TryLoad(packs, 0, isRead => ListAgain(isRead && IsServed(packs[0].Bucket))) ? null : Missing(list);
         }
 
-        var held = lister.List(list, served, missing);
-        if (!isSearched) return held;
-        var job = new SearchFiles(list, served, store.History.Snapshot());
-        var isUnderWay = TrySearch(job, searched => later(searched is null ? null : Joined(list, served, held, searched)));
-        return isUnderWay ? null : Missing(list);
+        if (lister.ListById(list, served, missing) is { } byId) return WithSealed(list, served, byId, FilesFor(list), later);
+        var first = lister.Begin(list, served, missing);
+        if (scans.TryAtOnce(first, list.After)) return WithSealed(list, served, first.Result, FilesFor(list), later);
+        return TryQueue(served, later, BeginLong) ? null : Missing(list);
+
+        RunScans.LongScan BeginLong()
+        {
+            var (page, files) = (lister.Begin(list, served, missing), FilesFor(list));
+            return new(page, list.After, () => Finish(served, later, () => WithSealed(list, served, page.Result, files, later)));
+        }
 
         void ListAgain(bool canList)
         {
@@ -52,13 +57,57 @@ internal sealed class HistoryLister(
     {
         if (overviews.Find(overview.Namespace, served) is { } kept) return new Overview([kept], false, missing);
         if (_waiting.Count >= WaitingMax) return Missing(overview);
-        var (tally, life) = overviews.Count(overview.Namespace, served);
-        if (!store.History.HasAlive) return Keep(life);
-        var job = new CountFiles(overview.Namespace, served, store.History.Snapshot(), tally);
-        TrySearch(job, counted => later(counted?.Rows is { } rows ? Keep(life + (rows * LifePerRow)) : null));
-        return null;
+        var first = overviews.Begin(overview.Namespace, served);
+        if (scans.TryAtOnce(first, ListPlace.Start)) return AddSealed(first, FilesIfAny());
+        return TryQueue(served, later, BeginLong) ? null : Missing(overview);
 
-        Overview Keep(TimeSpan time) => new([overviews.Keep(overview.Namespace, served, tally, time)], false, missing);
+        RunScans.LongScan? BeginLong()
+        {
+            // Another page may have asked just before.
+            if (overviews.Find(overview.Namespace, served) is { } made)
+            {
+                later(new Overview([made], false, missing));
+                return null;
+            }
+
+            var (count, files) = (overviews.Begin(overview.Namespace, served), FilesIfAny());
+            return new(count, ListPlace.Start, () => Finish(served, later, () => AddSealed(count, files)));
+        }
+
+        PageReply? AddSealed(Overviews.Count count, List<FileSnapshot>? files)
+        {
+            if (files is null) return Keep(count, 0);
+            var job = new CountFiles(overview.Namespace, served, files, count.Tally);
+            return TrySearch(job, counted => later(counted?.Rows is { } rows ? Keep(count, rows) : null)) ? null : Missing(overview);
+        }
+
+        Overview Keep(Overviews.Count count, long rows) =>
+            new([overviews.Keep(overview.Namespace, served, count.Tally, count.Life + (rows * LifePerRow))], false, missing);
+    }
+
+    private List<FileSnapshot>? FilesIfAny() => store.History.HasAlive ? store.History.Snapshot() : null;
+
+    private List<FileSnapshot>? FilesFor(ListCommand list) => SearchFiles.SectionsFor(list).Length > 0 ? FilesIfAny() : null;
+
+    private PageReply? WithSealed(ListCommand list, BucketSet served, Listed held, List<FileSnapshot>? files, Action<PageReply?> later)
+    {
+        if (files is null) return held;
+        var job = new SearchFiles(list, served, files);
+        return TrySearch(job, searched => later(searched is null ? null : Joined(list, served, held, searched))) ? null : Missing(list);
+    }
+
+    private bool TryQueue(BucketSet served, Action<PageReply?> later, Func<RunScans.LongScan?> begin) => scans.TryQueue(isAwaited =>
+    {
+        if (isAwaited && served.Members.All(IsServed)) return begin();
+        later(null);
+        return null;
+    });
+
+    // A bucket that was handed over during the scan is missing from its result.
+    private void Finish(BucketSet served, Action<PageReply?> later, Func<PageReply?> result)
+    {
+        if (!served.Members.All(IsServed)) later(null);
+        else if (result() is { } page) later(page);
     }
 
     private static PageReply Missing(PageCommand command) => command.PageOf([], false, command.Buckets);

@@ -1,0 +1,94 @@
+using System.Buffers.Binary;
+
+namespace Swim.Core.Cells;
+
+/// <summary>
+/// A payload as its difference from a template. It is a series of steps, each with a byte that counts its literal bytes, those bytes, and
+/// three bytes for the start and length of what is then copied from the template. It never leaves the memory.
+/// </summary>
+internal static class PayloadDelta
+{
+    /// <summary>The longest payload and template.</summary>
+    public const int LengthMax = 2_047;
+
+    private const int MatchMin = 8;
+    private const int StepBytes = 4;
+    private const int StartBits = 12;
+
+    // Each search reads the whole template, and what follows so many vain ones is the user's own data.
+    private const int MissesMax = 48;
+
+    /// <summary>Writes the difference and returns its length, or -1 if it does not fit.</summary>
+    public static int Write(ReadOnlySpan<byte> payload, ReadOnlySpan<byte> template, Span<byte> delta)
+    {
+        var (written, done, expected) = (0, 0, 0);
+        for (int at = 0, misses = 0; at + MatchMin <= payload.Length && misses < MissesMax;)
+        {
+            var start = Find(payload.Slice(at, MatchMin), template, expected);
+            if (start < 0)
+            {
+                misses++;
+                at += MatchMin / 2;
+                continue;
+            }
+
+            for (; at > done && start > 0 && payload[at - 1] == template[start - 1]; start--) at--;
+            var length = payload[at..].CommonPrefixLength(template[start..]);
+            if (!TryWriteSteps(payload[done..at], start, length, delta, ref written)) return -1;
+            at += length;
+            done = at;
+            expected = start + length;
+        }
+
+        return done == payload.Length || TryWriteSteps(payload[done..], 0, 0, delta, ref written) ? written : -1;
+    }
+
+    public static byte[] Read(ReadOnlySpan<byte> delta, ReadOnlySpan<byte> template)
+    {
+        var payload = new byte[LengthOf(delta)];
+        for (var rest = payload.AsSpan(); !delta.IsEmpty; delta = delta[(delta[0] + StepBytes)..])
+        {
+            var (start, length) = CopyOf(delta);
+            delta.Slice(1, delta[0]).CopyTo(rest);
+            template.Slice(start, length).CopyTo(rest[delta[0]..]);
+            rest = rest[(delta[0] + length)..];
+        }
+
+        return payload;
+    }
+
+    /// <summary>Returns the length of the payload.</summary>
+    public static int LengthOf(ReadOnlySpan<byte> delta)
+    {
+        var length = 0;
+        for (; !delta.IsEmpty; delta = delta[(delta[0] + StepBytes)..]) length += delta[0] + CopyOf(delta).Length;
+        return length;
+    }
+
+    private static int Find(ReadOnlySpan<byte> wanted, ReadOnlySpan<byte> template, int expected) =>
+        template[expected..].IndexOf(wanted) is >= 0 and var ahead ? expected + ahead : template[..expected].IndexOf(wanted);
+
+    private static (int Start, int Length) CopyOf(ReadOnlySpan<byte> step)
+    {
+        var copy = BinaryPrimitives.ReadUInt16LittleEndian(step[(step[0] + 1)..]) | (step[step[0] + 3] << 16);
+        return (copy & ((1 << StartBits) - 1), copy >> StartBits);
+    }
+
+    private static bool TryWriteSteps(ReadOnlySpan<byte> literal, int start, int length, Span<byte> delta, ref int written)
+    {
+        for (; literal.Length > byte.MaxValue; literal = literal[byte.MaxValue..])
+        {
+            if (!TryWriteSteps(literal[..byte.MaxValue], 0, 0, delta, ref written)) return false;
+        }
+
+        var step = delta[written..];
+        if (step.Length < literal.Length + StepBytes) return false;
+        var copy = start | (length << StartBits);
+        step[0] = (byte)literal.Length;
+        literal.CopyTo(step[1..]);
+        BinaryPrimitives.WriteUInt16LittleEndian(step[(literal.Length + 1)..], unchecked((ushort)copy));
+        step[literal.Length + 3] = (byte)(copy >> 16);
+        written += literal.Length + StepBytes;
+        return true;
+    }
+}

@@ -1,0 +1,40 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Activities;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Runs;
+
+/// <summary>
+/// What lists and counts need of a job that only waits, so that its states can be dropped. It has no time, so the jobs of a handler share
+/// one. Design: docs/internals/state.md.
+/// </summary>
+/// <param name="Summary">What lists show.</param>
+/// <param name="Activity">What it waits for.</param>
+/// <param name="Need">What its task needs. It is null while the task is not ready.</param>
+/// <param name="KeepsFailing">As <see cref="OpenWork.KeepsFailing"/>.</param>
+internal sealed record RestingJob(RunSummary Summary, RunActivity Activity, TaskNeed? Need, bool KeepsFailing)
+{
+    /// <summary>True for an open run of one task, with or without a delay, whose states have nothing that its cells lack.</summary>
+    public static bool IsPossible(WorkflowCells cells, RunState run) =>
+        (run.Definition.Tasks.Count == 1 || Jobs.IsDelayed(run.Definition))
+        && run[run.Definition.Tasks.Count - 1] is TaskState.Pending or TaskState.RetryWait
+        && run is { HasMemory: false, Shown: null, Method: null, Effects: null, Comparisons: null, Phase: WorkflowPhase.Active }
+        && cells is { Lineage: null, EventCount: 0, IsPaused: false }
+        && run.Definition is { Consistency: not WorkflowConsistency.Majority, Tasks: [.., { IsControl: false }] }
+        && run.LastArgumentBytes < MemoryShares.LargeValueBytes
+        && (run.Definition.Tasks.Count == 1 || IsPlainDelay(run.Definition.Tasks));
+
+    /// <summary>Returns it with the time of its activity.</summary>
+    public static (RestingJob Job, long DueMs) Of(WorkflowCells cells, RunState run, RunSummary summary)
+    {
+        var task = run.Definition.Tasks[run[0].IsTerminal() ? 1 : 0];
+        var (activity, dueMs) = OwnActivity.OfTask(cells, run, task);
+        var need = !task.IsControl && run.IsReadyByOwnCells(task) ? task.Need : null;
+        return (new RestingJob(summary, activity, need, OpenWork.HasFailedOften(cells, run, task)), dueMs);
+    }
+
+    private static bool IsPlainDelay(IReadOnlyList<TaskDefinition> tasks) =>
+        !tasks[Jobs.Wait].Arguments.ContainsKey("event") && tasks[^1].DependsOn.Count == 1;
+}
