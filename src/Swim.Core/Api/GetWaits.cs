@@ -35,6 +35,7 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
     public void Review(WorkflowId workflow)
     {
         if (_waits.Of(workflow) is not { } waits || !call.MayTell(Buckets.BucketOf(workflow.Place))) return;
+        if (store.Find(workflow)?.Follower is DerivedRun { IsRestingJob: true } && !WantsNews(waits)) return;
         if (store.Find(workflow) is { Run: { } run } cells) AnswerDue(cells, run, waits);
         // Deleted while somebody waited for its end to be durable enough.
         else Refuse(workflow, finder.WhyUnknown(waits[0].Get));
@@ -62,9 +63,11 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
 
     private void AnswerDue(WorkflowCells cells, RunState run, List<Wait> waits)
     {
-        // Most wait only for the end.
-        if (run.Outcome.IsTerminal() || waits.Exists(static wait => wait.Get.Known != 0) || AreSomeLate(waits)) Answer(cells, run, waits);
+        if (run.Outcome.IsTerminal() || WantsNews(waits)) Answer(cells, run, waits);
     }
+
+    // Most wait only for the end.
+    private bool WantsNews(List<Wait> waits) => waits.Exists(static wait => wait.Get.Known != 0) || AreSomeLate(waits);
 
     // A push that was lost may have held a cancel, without which a stopped task looks like a failure. The planner does not wait
     // for a writer that is up, since that may have lost the write too.

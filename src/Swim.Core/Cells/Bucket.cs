@@ -73,6 +73,9 @@ public sealed partial class Bucket
     /// <summary>All cells, ascending by key.</summary>
     public IEnumerable<Cell> CellsAndTombstones => Forgotten.TombstoneCount == 0 ? Cells : Forgotten.MergeWith(Cells);
 
+    /// <summary>No workflow that was ever in memory here was submitted earlier.</summary>
+    internal long OldestMs { get; private set; } = long.MaxValue;
+
     /// <summary>What was forgotten here, and what must not come back.</summary>
     internal Forgotten Forgotten { get; } = new();
 
@@ -104,6 +107,13 @@ public sealed partial class Bucket
     public WorkflowCells? Find(WorkflowId workflow) =>
         !_byPlace.TryGetValue(workflow.Place, out var one) ? null : one.Id == workflow ? one : one.FindAtPlace(workflow);
 
+    /// <summary>As <see cref="CellsAndTombstones"/>, without the workflows whose writes are all in that context.</summary>
+    internal IEnumerable<Cell> CellsBeyond(DotContext seen)
+    {
+        var cells = Workflows.Where(workflow => !workflow.IsSeenBy(seen)).SelectMany(static workflow => workflow.All);
+        return Forgotten.TombstoneCount == 0 ? cells : Forgotten.MergeWith(cells);
+    }
+
     /// <summary>Merges one cell; true when it inflated this replica.</summary>
     public bool Merge(Cell cell) => Merge(cell, isOwn: false);
 
@@ -120,6 +130,7 @@ public sealed partial class Bucket
         if (ReferenceEquals(removed, cell)) return false;
         ThawFor(cell);
         if (old is not null && old.Key.Kind == CellKind.Status && RunOrder.IsFlip(old.Status, cell.Status)) Flipped?.Invoke(old, cell);
+        if (cell.Key.Kind == CellKind.Definition) OldestMs = Math.Min(OldestMs, cell.Timestamp.PhysicalMs);
         if (old is null) CellCount++;
         else Digest = unchecked(Digest - old.WideDigest);
         Digest = unchecked(Digest + cell.WideDigest);
@@ -260,7 +271,7 @@ public sealed partial class Bucket
     private WorkflowCells Open(WorkflowId id)
     {
         Thaw(id.Place);
-        var workflow = new WorkflowCells(id, _pages, Commons) { Home = this };
+        var workflow = new WorkflowCells(id, _pages, this);
         _workflows.Put(new Held(id.Place, workflow));
         workflow.Charge(HeldMemory.OfWorkflow);
         if (!_isLoading) Opened?.Invoke(workflow);

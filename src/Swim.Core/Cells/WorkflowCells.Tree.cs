@@ -10,7 +10,7 @@ public sealed partial class WorkflowCells
     private FlowCells? _flow;
 
     /// <summary>The bucket that holds it, and so its whole tree.</summary>
-    internal Bucket? Home { get; init; }
+    internal Bucket? Home { get; }
 
     /// <summary>Null for a top-level workflow.</summary>
     internal Lineage? Lineage => _flow?.Lineage;
@@ -105,8 +105,6 @@ public sealed partial class WorkflowCells
         public Founding? Founding { get; set; }
 
         public int TailBytes { get; set; }
-
-        public int LogBytes { get; set; }
 
         public int Generation { get; set; }
 

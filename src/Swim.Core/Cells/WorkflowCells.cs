@@ -12,7 +12,6 @@ public sealed partial class WorkflowCells
     private const int UnknownLevel = -1;
 
     private readonly CellList _cells;
-    private readonly Commons _commons;
     private LastWrite _onlyWrite;
 
     // It is null while there is exactly one writer.
@@ -26,7 +25,7 @@ public sealed partial class WorkflowCells
     private bool _isTaken;
     private bool _wasRead;
 
-    internal WorkflowCells(WorkflowId id, CellPages pages, Commons commons) => (_cells, _commons) = (new CellList(id, pages), commons);
+    internal WorkflowCells(WorkflowId id, CellPages pages, Bucket home) => (_cells, Home) = (new CellList(id, pages), home);
 
     /// <summary>Whose cells these are.</summary>
     public WorkflowId Id => _cells.Workflow;
@@ -68,10 +67,10 @@ public sealed partial class WorkflowCells
             && (Level == 0 || (Plan is { } plan && IsWhole(plan) && !LacksLineage));
 
     /// <summary>True for what this node holds for others, complete or not, since it cannot read it.</summary>
-    public bool IsAboveThisNode => Level > _commons.Definitions.Level;
+    public bool IsAboveThisNode => Level > Commons.Definitions.Level;
 
     /// <summary>True where it belongs to one of the <see cref="Commons.Offenders"/>.</summary>
-    internal bool IsSetAside => _commons.Offenders.Count > 0 && _commons.Offenders.Contains(RootId);
+    internal bool IsSetAside => Commons.Offenders.Count > 0 && Commons.Offenders.Contains(RootId);
 
     /// <summary>
     /// The definition to run; null until all of it and of the input arrived, where this version cannot read it, and while it is set aside.
@@ -83,14 +82,14 @@ public sealed partial class WorkflowCells
             if (_isRead || !IsComplete || IsSetAside) return _read;
             if (BytesOf(Plan is { Length: > 0 } plan ? plan : Submission!.Definition) is not { } canonical) return null;
             using var holding = TakeInHand();
-            _commons.Budget.Spend(canonical.Length);
+            Commons.Budget.Spend(canonical.Length);
             var definition = IsAboveThisNode || !DefinitionValue.IsPossibleName(Submission!.Namespace)
                 ? null
-                : _commons.Definitions.Of(canonical);
+                : Commons.Definitions.Of(canonical);
             _read = definition is not null && Kinship.Fits(Id, definition, Lineage) ? definition : null;
             _isRead = true;
             _wasRead = true;
-            if (_read is { } read && !_isTaken) _commons.Memory.Use(read, canonical.Span);
+            if (_read is { } read && !_isTaken) Commons.Memory.Use(read, canonical.Span);
             return _read;
         }
     }
@@ -101,13 +100,13 @@ public sealed partial class WorkflowCells
     /// <summary>Drops what was read of the cells: it is read again when somebody asks.</summary>
     internal void Rest()
     {
-        if (_read is { } read && !_isTaken) _commons.Memory.Release(read);
+        if (_read is { } read && !_isTaken) Commons.Memory.Release(read);
         (_definition, _read, _isRead) = (null, null, false);
         _cells.DropDecoded();
     }
 
     /// <summary>It is about to be read often.</summary>
-    internal void KeepDecoded() => _commons.Decoded.Keep(_cells);
+    internal void KeepDecoded() => Commons.Decoded.Keep(_cells);
 
     /// <summary>False where it has no cell of that kind.</summary>
     internal bool MayHave(CellKind kind) => _cells.MayHave(kind);
@@ -119,33 +118,33 @@ public sealed partial class WorkflowCells
     internal int SharedBytes => _cells.SharedBytes;
 
     /// <summary>The memory that its whole tree takes.</summary>
-    internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + _commons.Memory.OfChildren(RootId);
+    internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + Commons.Memory.OfChildren(RootId);
 
     /// <summary>It takes more memory, or less.</summary>
     internal void Charge(long bytes)
     {
         if (_isTaken) return;
         _heldBytes += bytes;
-        _commons.Memory.Add(bytes, Lineage?.Root);
+        Commons.Memory.Add(bytes, Lineage?.Root);
     }
 
     /// <summary>It is held no longer. Whoever has it may go on reading.</summary>
     internal void OnTaken()
     {
-        _commons.Loans.OnTaken(this);
+        Commons.Loans.OnTaken(this);
         if (HasReusableKey) Home?.Keys?.Remove(KeyPlace, Id);
         var freedBytes = _heldBytes;
         Charge(-freedBytes);
-        if (_read is { } read && !_isTaken) _commons.Memory.Release(read);
+        if (_read is { } read && !_isTaken) Commons.Memory.Release(read);
         _isTaken = true;
         Follower?.OnTaken(freedBytes);
     }
 
     /// <summary>A pass over all workflows is done with this one.</summary>
-    internal void NotePassed() => _commons.InHand.Passed++;
+    internal void NotePassed() => Commons.InHand.Passed++;
 
     /// <summary>The core works on its tree until the result is disposed of.</summary>
-    internal InHand.Holding TakeInHand() => _commons.InHand.Take(new Subject(RootId));
+    internal InHand.Holding TakeInHand() => Commons.InHand.Take(new Subject(RootId));
 
     /// <summary>
     /// Those that share its place: the same namespace and idempotency key with another document or input, submitted where nobody
@@ -179,6 +178,8 @@ public sealed partial class WorkflowCells
 
     /// <summary>The last write of each writer in this workflow, overwritten since or not. Changes with the cells: to be copied where it is kept.</summary>
     internal ReadOnlySpan<LastWrite> LastWrites => Writes;
+
+    private Commons Commons => Home!.Commons;
 
     private Span<LastWrite> Writes => _lastWrites is null ? new Span<LastWrite>(ref _onlyWrite) : _lastWrites;
 
@@ -236,6 +237,8 @@ public sealed partial class WorkflowCells
     /// <summary>All cells of a kind, ascending by subkey.</summary>
     public IEnumerable<Cell> OfKind(CellKind kind) => new GSet(_cells, kind).From(default);
 
+    internal bool HasTaskWithTwoResults => _cells.HasTwoOfOneTask(CellKind.Result);
+
     /// <summary>The results of a task, winner or not, of all its generations.</summary>
     public IEnumerable<Cell> ResultsOf(int task) => new OrSet(_cells, task).Elements;
 
@@ -246,7 +249,7 @@ public sealed partial class WorkflowCells
     internal int TailBytes => _flow?.TailBytes ?? 0;
 
     /// <summary>Bytes of all cells of kind <see cref="CellKind.LogPage"/>.</summary>
-    internal int LogBytes => _flow?.LogBytes ?? 0;
+    internal int LogBytes { get; private set; }
 
     /// <summary>The attempts of a task that ended without a result within a generation, ascending.</summary>
     public IEnumerable<(int Attempt, NodeId Executor, AttemptEndValue End)> EndsOf(int task, int generation) =>
@@ -315,7 +318,7 @@ public sealed partial class WorkflowCells
     {
         Version = version;
         if (cell.Key.Kind == CellKind.OutputTail) (_flow ??= new()).TailBytes += GrowthBy(spot, cell);
-        if (cell.Key.Kind == CellKind.LogPage) (_flow ??= new()).LogBytes += GrowthBy(spot, cell);
+        if (cell.Key.Kind == CellKind.LogPage) LogBytes += GrowthBy(spot, cell);
         KeepFounding(cell);
         NoteFlow(cell, isNew: !spot.IsFound);
         if (HasReusableKey && Home is { } home) (home.Keys ??= new()).Add(KeyPlace, Id);
@@ -350,6 +353,17 @@ public sealed partial class WorkflowCells
             yield return this;
             for (var other = _nextAtPlace; other is not null && other != this; other = other._nextAtPlace) yield return other;
         }
+    }
+
+    /// <summary>True if the context has all its writes, and no gap before them.</summary>
+    internal bool IsSeenBy(DotContext context)
+    {
+        foreach (var write in LastWrites)
+        {
+            if (write.Seq > context.SeenUpTo(write.Writer)) return false;
+        }
+
+        return true;
     }
 
     internal bool SharesPlace => _nextAtPlace is not null;

@@ -147,9 +147,12 @@ internal static class Calls
     /// <summary>Gives the reply; null where the part sends it later.</summary>
     public static Reply? Serve(CommandParts api, Origin asker, BucketCommand command)
     {
-        var serve = Servers.Find(server => server.Class.IsInstanceOfType(command)).Serve;
-        Invariant.Holds(serve is not null, "every command is served");
-        return serve(api, asker, command);
+        foreach (var (type, serve) in Servers)
+        {
+            if (type.IsInstanceOfType(command)) return serve(api, asker, command);
+        }
+
+        throw new InvariantException("every command is served");
     }
 
     private static void Add<T>(CommandType type, WireForm<T> form, Serving<T> serve)

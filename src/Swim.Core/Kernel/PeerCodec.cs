@@ -3,6 +3,7 @@ using MessagePack;
 using Swim.Core.Agreement;
 using Swim.Core.Api;
 using Swim.Core.Backups;
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Wire;
 using Swim.Core.Primitives;
@@ -48,14 +49,8 @@ public static class PeerCodec
     public static byte[] Encode(PeerMessage message) => Encode(message, LanguageLevel.Spoken);
 
     /// <summary>The bytes for a node of that language level: without the fields that it would refuse.</summary>
-    public static byte[] Encode(PeerMessage message, int level)
-    {
-        var buffer = new ArrayBufferWriter<byte>(256);
-        var writer = new MessagePackWriter(buffer);
-        Messages.Write(ref writer, message, level);
-        writer.Flush();
-        return buffer.WrittenSpan.ToArray();
-    }
+    public static byte[] Encode(PeerMessage message, int level) =>
+        CellPayloads.Write((ref writer) => Messages.Write(ref writer, message, level));
 
     /// <summary>Reads what <see cref="Encode(PeerMessage)"/> wrote; false on anything else.</summary>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out PeerMessage? message)

@@ -33,6 +33,7 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
     /// <summary>The workflow has ended, so those that wait behind it are looked at.</summary>
     public void OnEnded(WorkflowCells cells)
     {
+        if (cells.Home!.Keys is null) return;
         foreach (var other in cells.OthersOfKey().Where(IsActive))
         {
             other.Run!.TouchAll();

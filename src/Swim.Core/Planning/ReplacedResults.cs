@@ -30,7 +30,11 @@ internal sealed class ReplacedResults(ReplicaCall call, CellStore store, RunWrit
     public void Answer(WorkflowCells cells)
     {
         if (_undecided.Count > 0) _undecided.Remove(cells.Id);
-        if (cells.Run is not { Phase: WorkflowPhase.Active, Comparisons: { } due } run) return;
+        if (cells.Run is { Phase: WorkflowPhase.Active, Comparisons: { } due } run) AnswerDue(cells, run, due);
+    }
+
+    private void AnswerDue(WorkflowCells cells, RunState run, Comparisons due)
+    {
         var undecided = new List<int>();
         // An answer opens its task again, and what is open has no result to compare with.
         while (!store.Budget.IsSpent && due.Take() is { } task)

@@ -136,7 +136,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// </summary>
     public Dot WriteResult(WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
     {
-        WriteParts(workflow, json);
+        if (json.Length > Blob.InlineBytesMax) WriteParts(workflow, json);
         var payload = RunPayloads.Encode(result);
         return Store.Write(Call.Self, stamp, CellOf, Buckets.BucketOf(workflow.Place));
 

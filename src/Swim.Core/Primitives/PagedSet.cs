@@ -11,6 +11,7 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     where T : struct, IComparable<T>
 {
     private const int PageLength = 64;
+    private const int GrowthMax = 16;
 
     // No page is empty unless it is the only one.
     private readonly List<List<T>> _pages = [[]];
@@ -35,7 +36,9 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
         }
 
         (page, at) = _pages[page].Count < PageLength ? (page, ~at) : Split(page, ~at);
-        _pages[page].Insert(at, value);
+        var values = _pages[page];
+        if (values.Count == values.Capacity) values.Capacity = Math.Min(PageLength, values.Count + Math.Clamp(values.Count, 4, GrowthMax));
+        values.Insert(at, value);
         Count++;
         _version++;
     }
@@ -97,7 +100,7 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     {
         var cut = at == 0 || (at == PageLength && page == _pages.Count - 1) ? at : PageLength / 2;
         _pages.Insert(page + 1, _pages[page][cut..]);
-        _pages[page].RemoveRange(cut, PageLength - cut);
+        if (cut < PageLength) _pages[page] = _pages[page][..cut];
         return at <= cut && cut < PageLength ? (page, at) : (page + 1, at - cut);
     }
 
@@ -105,6 +108,6 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     {
         var values = _pages[page];
         if (values.Count == 0 && _pages.Count > 1) _pages.RemoveAt(page);
-        else if (values.Capacity > PageLength / 8 && values.Count < values.Capacity / 4) values.Capacity /= 2;
+        else if (_pages.Count > 1 && values.Count < values.Capacity / 4) values.Capacity /= 2;
     }
 }

@@ -78,7 +78,12 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     private bool IsWorthTelling => HeldBytes >= Shares.ReportsAt || IsDiskShort || IsMakingRoom;
 
     /// <summary>Why new work of that size is refused; null where there is room.</summary>
-    public Refused? WhyNotTake(int bucket, long bytes)
+    public Refused? WhyNotTake(int bucket, long bytes) => HasPlenty(bytes) && !IsDiskShort ? null : WhyShortForNew(bucket, bytes);
+
+    // Nearly always no other owner has reported, and this one is far from every threshold.
+    private bool HasPlenty(long bytes) => _others.Count == 0 && HeldBytes + store.History.FreedBytes + bytes < Shares.OfWorkflow;
+
+    private Refused? WhyShortForNew(int bucket, long bytes)
     {
         if (Find(bucket, static owner => owner.IsDiskShort) is var (shortOfDisk, _))
             return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : DiskShort(shortOfDisk);
@@ -99,7 +104,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         Refusal(Find(bucket, owner => owner.HeldBytes + bytes > owner.Shares.FailsAt(bytes)));
 
     /// <summary>True while tasks of the bucket have to wait, or to take turns.</summary>
-    public bool IsFull(int bucket) => Find(bucket, static owner => owner.IsFull) is not null;
+    public bool IsFull(int bucket) => !HasPlenty(0) && Find(bucket, static owner => owner.IsFull) is not null;
 
     /// <summary>True where a member has said that it holds too much to copy more.</summary>
     public bool IsAtCeiling(NodeId member) => _others.TryGetValue(member, out var other) && other.Report.HeldBytes >= other.Report.Shares.CeilingAt;
@@ -115,7 +120,9 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     public bool IsBeingEmptied(int bucket) => Find(bucket, static owner => owner.IsMakingRoom) is not null;
 
     /// <summary>Why the workflow cannot hold so many bytes more; null where it can.</summary>
-    public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes)
+    public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes) => HasPlenty(bytes) ? null : FailureByShare(cells, bytes);
+
+    private TaskFailure? FailureByShare(WorkflowCells cells, long bytes)
     {
         var total = cells.TreeBytes + bytes;
         if (Find(cells.Bucket, owner => total > owner.Shares.OfWorkflow && total > cells.WithReserve(owner.Shares.OfWorkflow))

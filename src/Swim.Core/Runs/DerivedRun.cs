@@ -18,12 +18,9 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     private RunState? _state;
     private MergeReport? _merges;
     private RunSummary? _summary;
-    private OpenWork? _work;
-    private OwnActivity? _activity;
     private RestingJob? _job;
     private long _dueMs;
     private bool _isReviewed;
-    private long _effectBytes;
 
     /// <summary>Whose run it is.</summary>
     public WorkflowCells Cells => cells;
@@ -93,9 +90,9 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         get
         {
             if (_job is not null) return OpenWork.Of(_job, _dueMs);
-            if (_work is not null || !IsOpen) return _work;
+            if (!IsOpen) return null;
             using var holding = cells.TakeInHand();
-            return _work = OpenWork.Of(cells, State!);
+            return State!.Work ??= OpenWork.Of(cells, State);
         }
     }
 
@@ -105,9 +102,9 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         get
         {
             if (_job is not null) return OwnActivity.Of(_job, _dueMs);
-            if (_activity is not null || !IsOpen) return _activity;
+            if (!IsOpen) return null;
             using var holding = cells.TakeInHand();
-            return _activity = OwnActivity.Of(cells, State!);
+            return State!.Activity ??= OwnActivity.Of(cells, State);
         }
     }
 
@@ -181,7 +178,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         {
             (var job, _dueMs) = RestingJob.Of(cells, _state!, Summary!);
             _job = share(job);
-            (_summary, _work, _activity) = (_job.Summary, null, null);
+            _summary = _job.Summary;
         }
 
         _isReviewed &= !_state!.IsTouched;
@@ -199,9 +196,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     {
         _state?.OnCell(key);
         CountEffects();
-        (_summary, _work, _isReviewed) = (null, null, false);
-        _activity = null;
-        _job = null;
+        (_summary, _job, _isReviewed) = (null, null, false);
         // The parent shows how far its child is.
         if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
@@ -220,17 +215,17 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
 
     private void DropStates()
     {
-        if (_state is not null) cells.Charge(-BytesOf(_state.Definition));
+        if (_state is not null) cells.Charge(-BytesOf(_state.Definition) - _state.EffectBytes);
         _state = null;
-        CountEffects();
         cells.Rest();
     }
 
     private void CountEffects()
     {
-        var bytes = (_state?.Effects?.HeldBytes ?? 0) + (_state?.Method?.HeldBytes ?? 0);
-        if (bytes != _effectBytes) cells.Charge(bytes - _effectBytes);
-        _effectBytes = bytes;
+        if (_state is null) return;
+        var bytes = (_state.Effects?.HeldBytes ?? 0) + (_state.Method?.HeldBytes ?? 0);
+        if (bytes != _state.EffectBytes) cells.Charge(bytes - _state.EffectBytes);
+        _state.EffectBytes = bytes;
     }
 
     private bool HasLostRound(RunState run) => run.Rules.Elements.All.Failed > 0

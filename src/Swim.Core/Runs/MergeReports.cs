@@ -45,14 +45,7 @@ internal static partial class MergeReports
     public static bool IsPlain(WorkflowCells cells)
     {
         if (cells.OfKind(CellKind.Duplicate).Any() || cells.OfKind(CellKind.Displaced).Any() || cells.OfKind(CellKind.AttemptEnd).Any(static cell => !CellPayloads.AttemptEnd(cell).Lost)) return false;
-        var last = ulong.MaxValue;
-        foreach (var cell in cells.OfKind(CellKind.Result))
-        {
-            if (cell.Key.Subkey.A == last) return false;
-            last = cell.Key.Subkey.A;
-        }
-
-        return true;
+        return !cells.HasTaskWithTwoResults;
     }
 
     /// <summary>The report with the workflow to which it lost its key: when it was cancelled for that, or, where it had ended, when it was submitted.</summary>

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
@@ -26,7 +27,7 @@ public sealed class RunState
 
     private readonly int[] _counts = new int[StateCount];
     private readonly Stack<int> _toDerive = [];
-    private SortedSet<int> _touched = [];
+    private List<int>? _touched;
     private bool _isAllTouched = true;
     private RunMemory? _memory;
     private StartWatch? _start;
@@ -76,7 +77,7 @@ public sealed class RunState
     internal StartWatch Start => _start ??= new StartWatch(_cells, Definition);
 
     /// <summary>True where the planner has tasks to look at.</summary>
-    internal bool IsTouched => _isAllTouched || _touched.Count > 0;
+    internal bool IsTouched => _isAllTouched || _touched is not null;
 
     /// <summary>True where a cancel or a timeout has ended a task.</summary>
     internal bool IsCutShort => _cells.Cause is not (StopCause.None or StopCause.NotNeeded) && CountOf(TaskState.Cancelled) > 0;
@@ -98,6 +99,15 @@ public sealed class RunState
 
     /// <summary>The size of the result that an executor has reported last.</summary>
     internal int LastResultBytes { get; set; }
+
+    /// <summary>The memory that is counted for its effects and its journal.</summary>
+    internal long EffectBytes { get; set; }
+
+    /// <summary>It is kept until the next change.</summary>
+    internal OpenWork? Work { get; set; }
+
+    /// <summary>It is kept until the next change.</summary>
+    internal OwnActivity? Activity { get; set; }
 
     /// <summary>Derives the states; the definition must have arrived. The planner has seen none of them.</summary>
     public static RunState Of(WorkflowCells cells, WorkflowDefinition definition)
@@ -171,8 +181,10 @@ public sealed class RunState
     {
         if (!IsTouched) return [];
         var (touched, isAll) = (_touched, _isAllTouched);
-        (_touched, _isAllTouched) = ([], false);
-        return isAll ? Definition.TopologicalOrder : touched;
+        (_touched, _isAllTouched) = (null, false);
+        if (isAll) return Definition.TopologicalOrder;
+        touched!.SortOnce();
+        return touched!;
     }
 
     /// <summary>The planner has seen these states before they were dropped.</summary>
@@ -181,7 +193,11 @@ public sealed class RunState
     /// <summary>Has the planner look at the task.</summary>
     public void Touch(int task)
     {
-        if (!_isAllTouched && task < _states.Length) _touched.Add(task);
+        if (_isAllTouched || task >= _states.Length || _touched?[^1] == task) return;
+        (_touched ??= []).Add(task);
+
+        // Nobody takes them once another node plans the run.
+        if (_touched.Count > 2 * _states.Length) _touched.SortOnce();
     }
 
     /// <summary>Has the planner look at every task.</summary>
@@ -214,6 +230,8 @@ public sealed class RunState
     /// <summary>A cell under that key was put or taken out.</summary>
     internal void OnCell(in CellKey key)
     {
+        (Work, Activity) = (null, null);
+
         // Nearly every kind has its task there.
         if (key.Subkey.A < (ulong)_states.Length) Shown?.Forget((int)key.Subkey.A);
         if (Method?.OnCell(key) == true) Touch(Method.Task.Index);

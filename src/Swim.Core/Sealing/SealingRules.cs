@@ -58,18 +58,8 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
 
     // So the highest sealed write of each writer tells whether another node has them all. What the sender of pages has seen without a
     // gap, every owner will see so.
-    private static bool IsSeen(WorkflowCells cells, Bucket bucket) => IsSeen(cells, bucket.Context)
-        || (bucket.Copying is { } copying && !copying.MayGrow(cells.Id) && IsSeen(cells, copying.Theirs) && HasChildren(cells, bucket));
-
-    private static bool IsSeen(WorkflowCells cells, DotContext context)
-    {
-        foreach (var write in cells.LastWrites)
-        {
-            if (write.Seq > context.SeenUpTo(write.Writer)) return false;
-        }
-
-        return true;
-    }
+    private static bool IsSeen(WorkflowCells cells, Bucket bucket) => cells.IsSeenBy(bucket.Context)
+        || (bucket.Copying is { } copying && !copying.MayGrow(cells.Id) && cells.IsSeenBy(copying.Theirs) && HasChildren(cells, bucket));
 
     private static bool IsSeen(Dot write, Bucket bucket) =>
         write.Seq <= bucket.Context.SeenUpTo(write.Writer) || write.Seq <= bucket.Copying?.Theirs.SeenUpTo(write.Writer);

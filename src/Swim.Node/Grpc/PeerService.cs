@@ -12,12 +12,16 @@ namespace Swim.Node.Grpc;
 /// <summary>Takes in what other nodes of the cluster send; anybody else is refused and counted.</summary>
 internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
 {
+    // A credit costs both nodes as much as a batch does. Senders of every version have a window of four times as many frames.
+    private const ulong CreditEveryFrames = 256;
+
     public override async System.Threading.Tasks.Task Exchange(
         IAsyncStreamReader<PeerFrames> requestStream, IServerStreamWriter<PeerCredit> responseStream, ServerCallContext context)
     {
         var from = SenderOf(context);
         CheckRecipient(context);
         ulong taken = 0;
+        ulong creditAt = 0;
         // The streams of others stay open as long as they run; a node that stops would wait for them.
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);
         try
@@ -26,6 +30,8 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
             {
                 foreach (var frame in requestStream.Current.Frames) parts.State.OnFrame(from, frame.Memory);
                 taken += (ulong)requestStream.Current.Frames.Count;
+                if (taken < creditAt) continue;
+                creditAt = taken + CreditEveryFrames;
                 await responseStream.WriteAsync(new PeerCredit { Taken = taken }, end.Token).ConfigureAwait(false);
             }
         }

@@ -77,7 +77,8 @@ public sealed class RunTableTests
         var cells = Submit(Document, "1");
         var before = cells.Run!;
         Pass(10);
-        Assert.Same(before, cells.Run);
+        Assert.True(DerivedRun.Of(cells) is { IsRestingJob: true, IsAwake: false });
+        Assert.Equal(TaskState.Pending, cells.Run![0]);
         Fail(cells);
         Pass(3);
         Assert.False(DerivedRun.Of(cells).IsAwake);

@@ -28,15 +28,15 @@ public static class DeltaFrameCodec
     // A count is a stranger's word: room for no more than this before they are there.
     private const int CellsAtFirst = 64;
 
-    // Most frames are about one workflow and writer, and name two nodes: the writer and the executor.
-    private const int ValuesAtFirst = 2;
+    private const int TableLengthKeptMax = 1_024;
+
+    [ThreadStatic]
+    private static (List<WorkflowId> Workflows, List<ulong> Nodes, List<ulong> Writers)? _tables;
 
     /// <summary>Writes <paramref name="frame"/>.</summary>
     public static void Write(ref MessagePackWriter writer, DeltaFrame frame)
     {
-        var workflows = Table(frame.Cells, static cell => cell.Key.Workflow);
-        var nodes = Nodes(frame);
-        var writerIds = Table(frame.Cells, static cell => cell.Dot.Writer);
+        var (workflows, nodes, writerIds) = TablesOf(frame.Cells);
         var (seqBase, hlcBase) = Bases(frame);
 
         writer.WriteArrayHeader(Fields);
@@ -159,26 +159,26 @@ public static class DeltaFrameCodec
         return payload!;
     }
 
-    private static List<ulong> Nodes(DeltaFrame frame)
+    // Each table has its values once and in ascending order. It is valid until the thread writes its next frame.
+    private static (List<WorkflowId> Workflows, List<ulong> Nodes, List<ulong> Writers) TablesOf(IReadOnlyList<Cell> cells)
     {
-        var nodes = new List<ulong>(ValuesAtFirst);
-        for (var at = 0; at < frame.Cells.Count; at++)
+        var (workflows, nodes, writers) = cells.Count > TableLengthKeptMax ? ([], [], []) : _tables ??= ([], [], []);
+        workflows.Clear();
+        nodes.Clear();
+        writers.Clear();
+        for (var at = 0; at < cells.Count; at++)
         {
-            Note(nodes, frame.Cells[at].Node.Value);
-            if (ExecutorField.TryFind(frame.Cells[at], out _, out var executor)) Note(nodes, executor);
+            var cell = cells[at];
+            Note(workflows, cell.Key.Workflow);
+            Note(writers, cell.Dot.Writer);
+            Note(nodes, cell.Node.Value);
+            if (ExecutorField.TryFind(cell, out _, out var executor)) Note(nodes, executor);
         }
 
+        workflows.SortOnce();
         nodes.SortOnce();
-        return nodes;
-    }
-
-    // Each value once, ascending; its index is its place.
-    private static List<T> Table<T>(IReadOnlyList<Cell> cells, Func<Cell, T> of) where T : IComparable<T>
-    {
-        var values = new List<T>(ValuesAtFirst);
-        for (var at = 0; at < cells.Count; at++) Note(values, of(cells[at]));
-        values.SortOnce();
-        return values;
+        writers.SortOnce();
+        return (workflows, nodes, writers);
     }
 
     // Writer and executor come in turn.

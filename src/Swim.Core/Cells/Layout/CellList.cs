@@ -17,7 +17,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
 
     private const int FirstRows = 4;
     // Whoever copies a workflow makes its payloads whole again, so one of many cells must be counted at that size.
-    private const int SharingCellsMax = 16;
+    private const int SharedBytesMax = 8 * 1_024;
 
     private CellPages _pages = pages;
     private Run _only = new() { Rows = [] };
@@ -80,6 +80,23 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         return new CellSpot(run, from, false);
     }
 
+    /// <summary>True if two cells of that kind have the same first number in their subkeys. It decodes none.</summary>
+    public bool HasTwoOfOneTask(CellKind kind)
+    {
+        var (spot, last) = (Locate(kind, default), (ulong?)null);
+        for (var (run, index) = (spot.Run, spot.Index); run < _runCount; (run, index) = (run + 1, 0))
+        {
+            foreach (var row in Runs[run].Rows.AsSpan(index..Runs[run].Count))
+            {
+                if (_pages[row].Kind != kind) return false;
+                if (_pages[row].Subkey.A == last) return true;
+                last = _pages[row].Subkey.A;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>The cell there, or null where none is.</summary>
     public Cell? At(CellSpot spot) => spot.IsFound ? CellAt(spot.Run, spot.Index) : null;
 
@@ -110,7 +127,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     public void Put(CellSpot spot, Cell cell)
     {
         if (spot.IsFound) FreeRow(spot);
-        var row = _pages.Add(cell, mayShare: _runCount == 1 && Runs[0].Count < SharingCellsMax);
+        var row = _pages.Add(cell, mayShare: SharedBytes < SharedBytesMax);
         SharedBytes += _pages.SharedBytesOf(row);
         _kinds |= BitOf(cell.Key.Kind);
         if (spot.IsFound) _decoded?[spot.Index] = cell;

@@ -112,7 +112,7 @@ internal sealed class CellPages(PageSource source)
 
     private byte[] PayloadOf(in CellRow row)
     {
-        if (row.Template != 0) return PayloadDelta.Read(BytesOf(in row), source.Templates[row.Template]);
+        if (row.Template != 0) return PayloadDelta.Read(BytesOf(in row), source.Templates[row.Kind, row.Template]);
         return row.IsLong ? _longBytes[row.Slot]! : row.Bytes.ToArray();
     }
 }

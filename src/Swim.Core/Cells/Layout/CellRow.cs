@@ -27,6 +27,10 @@ internal struct CellRow
     private byte _template;
     private ShortPayload _payload;
 
+    public readonly CellKind Kind => _kind;
+
+    public readonly Subkey Subkey => _subkey;
+
     public readonly HlcTimestamp Timestamp => _stamp;
 
     /// <summary>Unless this is 0, the bytes are a <see cref="PayloadDelta"/> from the template with this number.</summary>

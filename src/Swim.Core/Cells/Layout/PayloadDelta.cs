@@ -9,7 +9,7 @@ namespace Swim.Core.Cells;
 internal static class PayloadDelta
 {
     /// <summary>The longest payload and template.</summary>
-    public const int LengthMax = 2_047;
+    public const int LengthMax = 4_095;
 
     private const int MatchMin = 8;
     private const int StepBytes = 4;

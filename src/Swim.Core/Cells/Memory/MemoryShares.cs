@@ -4,8 +4,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The memory policy of a node: every fraction of its memory by which anything is decided. The table is in docs/operations/node.md, and
-/// the reasons are in docs/internals/state.md.
+/// The memory policy of a node: every fraction of its memory by which anything is decided. The table is in docs/internals/state.md, with
+/// the reasons.
 /// </summary>
 /// <param name="Bytes">All that the node may use.</param>
 public readonly record struct MemoryShares(long Bytes)

@@ -47,6 +47,7 @@ public sealed class Blob
     public static Blob Of(ReadOnlyMemory<byte> bytes)
     {
         Invariant.Holds(bytes.Length <= BytesMax, "a blob is no longer than the cap");
+        if (bytes.IsEmpty) return Empty;
         return bytes.Length <= InlineBytesMax ? new Blob(bytes, bytes.Length, 0) : new Blob(default, bytes.Length, StableHash.Of128(bytes.Span));
     }
 

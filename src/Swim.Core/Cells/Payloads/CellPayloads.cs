@@ -70,6 +70,7 @@ public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 public static class CellPayloads
 {
     private const int SpareBytes = 1_024;
+    private const int SpareBytesMax = 64 * 1_024;
     private const int FieldsWithTerms = 7;
 
     [ThreadStatic]
@@ -336,7 +337,7 @@ public static class CellPayloads
         writer.Flush();
         var payload = buffer.WrittenSpan.ToArray();
         buffer.ResetWrittenCount();
-        if (buffer.Capacity == SpareBytes) _spare = buffer;
+        if (buffer.Capacity <= SpareBytesMax) _spare = buffer;
         return payload;
     }
 }

@@ -89,7 +89,7 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
         var oldMs = nowMs - (long)(call.Settings.Forgetting.Grace.TotalMilliseconds / 2);
         return bucket.HasSealed
             || bucket.Forgotten.Floor != HlcTimestamp.Zero
-            || bucket.Workflows.Any(cells => cells.Created.PhysicalMs < oldMs && cells.Submission is not null);
+            || (bucket.OldestMs < oldMs && bucket.Workflows.Any(cells => cells.Created.PhysicalMs < oldMs && cells.Submission is not null));
     }
 
     private void RememberYoung(IEnumerable<NodeId> members)

@@ -54,9 +54,11 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     /// True where every other owner that is up refuses the workflow. It has probably ended and been deleted, and only an old copy of a
     /// directory still has it. It is not planned until an owner that is down has had its say.
     /// </summary>
-    public bool IsInDoubt(WorkflowId id)
+    public bool IsInDoubt(WorkflowId id) => _words.Count > 0 && IsRefusedByAll(id);
+
+    private bool IsRefusedByAll(WorkflowId id)
     {
-        if (_words.Count == 0 || RefusersOf(id) is not [_, ..] refusers) return false;
+        if (RefusersOf(id) is not [_, ..] refusers) return false;
         var others = OtherOwners(Buckets.BucketOf(id.Place));
         return others.Exists(refusers.Contains)
             && others.TrueForAll(owner => refusers.Contains(owner) || call.Placement.IsDown(owner))
@@ -73,7 +75,7 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
         if (!initialSync.IsUnderWay(number) && !_words.ContainsKey(number)) return [];
         var old = GraceAgo;
         return [.. bucket.Workflows
-            .Where(cells => cells.Submission is not null && cells.Created < old && !HasEnded(cells))
+            .Where(cells => cells.Created < old && cells.Find(CellKind.Definition, default) is not null && !HasEnded(cells))
             .Take(WorkflowsRefused.CountMax)
             .Select(static cells => new OldWorkflow(cells.Id, cells.Created))];
     }

@@ -40,7 +40,8 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
         var page = new List<Cell>();
         var bytes = 0;
         var isLast = true;
-        foreach (var cell in bucket?.CellsAndTombstones ?? [])
+        var needsAll = wants.Count > 0 || InjectedBugs.Is(Mutant.RepairSendsAll);
+        foreach (var cell in (needsAll ? bucket?.CellsAndTombstones : bucket?.CellsBeyond(ask.Context)) ?? [])
         {
             if (IndexEntry.PrefixOf(cell.Key.Workflow.Place) >= prefixEnd) break;
             if (ask.After is { } after && cell.Key <= after) continue;

@@ -18,7 +18,8 @@ internal sealed class Supplier(ReplicaCall call, CellStore store)
     {
         var digests = found.ToHashSet();
         var bytes = 0;
-        var cells = bucket.CellsAndTombstones.Where(cell => !theirs.Contains(cell.Dot) || (digests.Count > 0 && digests.Contains(cell.Digest)))
+        var cells = (digests.Count > 0 ? bucket.CellsAndTombstones : bucket.CellsBeyond(theirs))
+            .Where(cell => !theirs.Contains(cell.Dot) || (digests.Count > 0 && digests.Contains(cell.Digest)))
             .TakeWhile(cell => (bytes += DeltaFrame.BytesOf(cell)) <= DeltaFrame.CellsBytesMax).ToList();
         var lacksSealed = bucket.Sealed?.Sums.IsWithin(theirs) == false;
         if (lacksSealed || (cells.Count > 0 && IsFull(to)) || bytes > DeltaFrame.CellsBytesMax)
