@@ -25,7 +25,7 @@ internal static class JobLoad
     {
         ["delayed", var count] => StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.Echo(at), new() { At = Tomorrow(at) })),
         ["queued", var count] => StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.HangAsync(at, CancellationToken.None))),
-        ["retrying", var count] => StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.Fail(at), new() { Backoff = Day })),
+        ["retrying", var count] => StoreFailedAsync(client, count),
         ["due", var count, var unixMs] =>
             StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.Echo(at), new() { At = TimeOf(unixMs) })),
         _ => null,
@@ -56,6 +56,14 @@ internal static class JobLoad
     {
         var calls = new ParallelOptions { MaxDegreeOfParallelism = Callers };
         await Parallel.ForAsync(0, int.Parse(count, CultureInfo.InvariantCulture), calls, async (at, _) => await enqueue(at));
+        await Task.Delay(SettlingTime);
+    }
+
+// The last job ends when all before it in the queue have had their attempt.
+    private static async Task StoreFailedAsync(SwimClient client, string count)
+    {
+        await StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.Fail(at), new() { Backoff = Day }));
+        await CallAsync(client, 0, null);
         await Task.Delay(SettlingTime);
     }
 

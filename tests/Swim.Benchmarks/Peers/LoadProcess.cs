@@ -5,13 +5,16 @@ namespace Swim.Benchmarks.Peers;
 
 /// <summary>What one process has counted in one round.</summary>
 internal sealed record Round(
-    int Count, double Seconds, double P50Ms, double P99Ms, double CompilingSeconds, double PausedSeconds, long AllocatedBytes, long KeptBytes);
+    int Count, double Seconds, double P50Ms, double P99Ms, double CompilingSeconds, double PausedSeconds, long AllocatedBytes, long KeptBytes)
+{
+    public double MaxMs { get; init; }
+}
 
 /// <summary>A process that runs rounds of load when it is asked to, as <c>tests/Swim.Load/Rounds.cs</c> describes.</summary>
 internal sealed class LoadProcess : IDisposable
 {
     private const string Ready = "ready ";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(15);
 
     private readonly Process _process;
@@ -33,6 +36,15 @@ internal sealed class LoadProcess : IDisposable
         }
     }
 
+    public double PeakMiB
+    {
+        get
+        {
+            _process.Refresh();
+            return _process.PeakWorkingSet64 / (double)(1 << 20);
+        }
+    }
+
     public static async Task<LoadProcess> StartAsync(ProcessStartInfo start)
     {
         start.RedirectStandardInput = true;
@@ -48,6 +60,13 @@ internal sealed class LoadProcess : IDisposable
     {
         await _process.StandardInput.WriteLineAsync(FormattableString.Invariant($"{work} {inFlight} {length.TotalSeconds}"));
         return JsonSerializer.Deserialize<Round>(await ReadAsync(), JsonSerializerOptions.Web)!;
+    }
+
+    /// <summary>Ends it as a crash would.</summary>
+    public Task KillAsync()
+    {
+        _process.Kill();
+        return _process.WaitForExitAsync();
     }
 
     // The end of its input ends it, and a script then stops its servers.

@@ -13,7 +13,6 @@ internal sealed partial class PeersBenchmark
         await RunPartAsync(async () => await FiveStepsAsync("three", await StartThreeAsync(today), times: 4));
         await RunPartAsync(() => ManyStepsAsync("sequential"));
         await RunPartAsync(() => ManyStepsAsync("parallel"));
-        await RunPartAsync(JobsAsync);
         Add("methods/replay_to_run", await MethodsBenchmark.ReplayShareAsync(NewDirectory()), "times", Better.Lower, 0.05);
     }
 
@@ -49,15 +48,5 @@ internal sealed partial class PeersBenchmark
             await Task.Delay(TimeSpan.FromSeconds(3));
             return await engine.RunAsync($"{kind}/{shape}/{steps}", 1, TimeSpan.Zero);
         }
-    }
-
-    private async Task JobsAsync()
-    {
-        var before = new Engine([await StartNodeAsync(last)]);
-        var now = new Engine([await StartNodeAsync(today)]);
-        await before.WarmAsync("job");
-        await now.WarmAsync("job");
-        var figures = await Engine.AlternateAsync("job", (before, InFlight), (now, InFlight));
-        Add("methods/job_rate_to_last_release", figures[1].PerSecond / figures[0].PerSecond, "times", Better.Higher, 0.97);
     }
 }

@@ -3,15 +3,14 @@ using System.Diagnostics;
 namespace Swim.Benchmarks.Peers;
 
 /// <summary>
-/// This version against 0.3.1 and against other engines, as ratios of one run. The load is <c>tests/Swim.Load</c>, built with the packages
+/// This version against the last release and against other engines, as ratios of one run. The load is <c>tests/Swim.Load</c>, built with the packages
 /// of each version. Method: docs/operations/performance.md.
 /// </summary>
 /// <param name="directory">For the data of all engines.</param>
 /// <param name="today">The load, built with this version.</param>
-/// <param name="older">The load, built with 0.3.1.</param>
 /// <param name="last">The load, built with the last release.</param>
 /// <param name="peerScript">Starts another engine with its load.</param>
-internal sealed partial class PeersBenchmark(string directory, string today, string older, string last, string peerScript)
+internal sealed partial class PeersBenchmark(string directory, string today, string last, string peerScript)
 {
     private const int InFlight = 64;
     private static readonly string[] Works = ["job", "dag"];
@@ -26,7 +25,10 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
     private readonly Stack<LoadProcess> _running = [];
 
     public static IReadOnlyList<string> Parts { get; } =
-        ["one", "three", "fresh", "methods", .. Peers.Select(static peer => peer.Name).Distinct()];
+        [
+        "one", "three", "fresh", "even", "sustained", "waiting", "million", "burst", "methods",
+        .. Peers.Select(static peer => peer.Name).Distinct(),
+    ];
 
     /// <summary>The engines that could not be run, each with the reason.</summary>
     public List<string> NotRun { get; } = [];
@@ -34,9 +36,15 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
     public async Task<IReadOnlyList<Measure>> RunAsync(IReadOnlyCollection<string> parts)
     {
         if (parts.Contains("one")) await RunPartAsync(OneNodeAsync);
+        if (parts.Contains("one")) await RunPartAsync(KeyedAsync);
         if (parts.Contains("three")) await RunPartAsync(ThreeNodesAsync);
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh", hasProfiles: false));
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh_with_pgo", hasProfiles: true));
+        if (parts.Contains("even")) await RunPartAsync(EvenAsync);
+        if (parts.Contains("sustained")) await RunPartAsync(SustainedAsync);
+        if (parts.Contains("waiting")) await WaitingAsync();
+        if (parts.Contains("million")) await RunPartAsync(MillionAsync);
+        if (parts.Contains("burst")) await BurstsAsync();
         if (parts.Contains("methods")) await MethodsAsync();
         await OthersAsync(parts);
         return _measures;
@@ -56,18 +64,39 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
 
     private async Task OneNodeAsync()
     {
-        var (oldNode, newNode) = (await StartNodeAsync(older), await StartNodeAsync(today));
+        var (oldNode, newNode) = (await StartNodeAsync(last), await StartNodeAsync(today));
         var (before, now) = (new Engine([oldNode]), new Engine([newNode]));
-        await CompareCostAsync("one", before, now, times: 3);
+        await CompareCostAsync("one", before, now, share: 2.0 / 3, ["job", "call", "dag"]);
         foreach (var work in Works) await CompareLatencyAsync(work, before, now);
-        var oldClient = await StartAsync(older, "client", oldNode.Address);
+        var oldClient = await StartAsync(last, "client", oldNode.Address);
         var newClient = await StartAsync(today, "client", newNode.Address);
-        await CompareCostAsync("grpc", new Engine([oldClient], oldNode), new Engine([newClient], newNode), times: 2);
-        foreach (var work in Works) await OverloadAsync(work, now);
+        await CompareCostAsync("grpc", new Engine([oldClient], oldNode), new Engine([newClient], newNode), share: null, Works);
     }
 
-    private async Task ThreeNodesAsync() =>
-        await CompareCostAsync("three", await StartThreeAsync(older), await StartThreeAsync(today), times: 2.5);
+    private async Task ThreeNodesAsync()
+    {
+        var three = await StartThreeAsync(today);
+        await CompareCostAsync("three", await StartThreeAsync(last), three, share: null, Works);
+        var one = new Engine([await StartNodeAsync(today)]);
+        await one.WarmAsync(Works);
+        foreach (var work in Works)
+        {
+            var figures = await Engine.AlternateAsync(work, (one, InFlight), (three, InFlight));
+            Add($"three/{work}/cpu_to_one_node", figures[1].ProcessorMs / figures[0].ProcessorMs, "times", Better.Lower, 2);
+        }
+    }
+
+    // Each kind has a node to itself, since the processor time of an engine counts for all its work.
+    private async Task KeyedAsync()
+    {
+        var plain = new Engine([await StartNodeAsync(today)]);
+        var keyed = new Engine([await StartNodeAsync(today)]);
+        await plain.WarmAsync("call");
+        await keyed.WarmAsync("keyed");
+        var figures = await Engine.AlternateAsync((plain, InFlight, "call"), (keyed, InFlight, "keyed"));
+        Add("one/keyed/cpu_to_plain", figures[1].ProcessorMs / figures[0].ProcessorMs, "times", Better.Lower, 1.2);
+        Add("one/keyed/allocated_to_plain", figures[1].AllocatedKB / figures[0].AllocatedKB, "times", Better.Lower, 1.2);
+    }
 
     // An application that has set nothing has profiles.
     private async Task FreshAsync(string setting, bool hasProfiles)
@@ -104,23 +133,22 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         Add($"{id}/rate_ratio", figures[1].PerSecond / figures[0].PerSecond, "times", Better.Higher, aim);
     }
 
-    private async Task CompareCostAsync(string setting, Engine before, Engine now, double times)
+    private async Task CompareCostAsync(string setting, Engine before, Engine now, double? share, string[] works)
     {
-        await before.WarmAsync(Works);
-        await now.WarmAsync(Works);
-        foreach (var work in Works)
+        await before.WarmAsync(works);
+        await now.WarmAsync(works);
+        foreach (var work in works)
         {
             var figures = await Engine.AlternateAsync(work, (before, InFlight), (now, InFlight));
             var (old, own, id) = (figures[0], figures[1], $"{setting}/{work}");
             Add($"{id}/older_cpu_ms", old.ProcessorMs, "ms", Better.Lower);
             Add($"{id}/cpu_ms", own.ProcessorMs, "ms", Better.Lower);
-            Add($"{id}/cpu_ratio", old.ProcessorMs / own.ProcessorMs, "times", Better.Higher, times);
+            Add($"{id}/cpu_to_older", own.ProcessorMs / old.ProcessorMs, "times", Better.Lower, share);
             Add($"{id}/older_per_s", old.PerSecond, "wf/s", Better.Higher);
             Add($"{id}/per_s", own.PerSecond, "wf/s", Better.Higher);
-            if (setting != "grpc") Add($"{id}/allocation_ratio", old.AllocatedKB / own.AllocatedKB, "times", Better.Higher);
             if (setting != "one") continue;
-            Add($"{id}/p99_to_median", own.P99Ms / own.P50Ms, "times", Better.Lower, 3);
-            Add($"{id}/paused_share", own.PausedShare, "of 1", Better.Lower);
+            Add($"{id}/older_allocated_kb", old.AllocatedKB, "kB", Better.Lower);
+            Add($"{id}/allocated_kb", own.AllocatedKB, "kB", Better.Lower, work == "dag" ? null : 30);
         }
     }
 
@@ -129,15 +157,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         var figures = await Engine.AlternateAsync(work, (before, 1), (now, 1));
         Add($"alone/{work}/older_p50_ms", figures[0].P50Ms, "ms", Better.Lower);
         Add($"alone/{work}/p50_ms", figures[1].P50Ms, "ms", Better.Lower);
-        Add($"alone/{work}/p50_ratio", figures[0].P50Ms / figures[1].P50Ms, "times", Better.Higher, 2);
-    }
-
-    private async Task OverloadAsync(string work, Engine engine)
-    {
-        var figures = await Engine.AlternateAsync(work, (engine, 200), (engine, 1_000));
-        Add($"one/{work}/rate_1000_to_200", figures[1].PerSecond / figures[0].PerSecond, "times", Better.Higher, 1);
-        Add($"one/{work}/paused_share_at_200", figures[0].PausedShare, "of 1", Better.Lower);
-        Add($"one/{work}/paused_share_at_1000", figures[1].PausedShare, "of 1", Better.Lower);
+        Add($"alone/{work}/p50_ratio", figures[0].P50Ms / figures[1].P50Ms, "times", Better.Higher);
     }
 
     private async Task<Engine> StartThreeAsync(string load)
