@@ -51,8 +51,9 @@ internal sealed class RunScans(ReplicaCall call, CellStore store, RunTable runs)
             _current = next.Begin(call.Now.Ticks < next.UntilTicks);
         if (_current is { } current)
         {
-            _current = TakeStep(current.Scan, current.After) is { } reached ? current with { After = reached } : null;
-            if (_current is null) current.OnEnded();
+            var isGivenUp = call.Now.Ticks >= current.UntilTicks || (store.History.IsIndexing && store.Commons.IsTight);
+            _current = !isGivenUp && TakeStep(current.Scan, current.After) is { } reached ? current with { After = reached } : null;
+            if (_current is null) current.OnEnded(!isGivenUp);
         }
 
         store.History.IsMemoryScanned = _current is not null;
@@ -78,6 +79,10 @@ internal sealed class RunScans(ReplicaCall call, CellStore store, RunTable runs)
         _isTimerSet = true;
     }
 
-    /// <summary>A scan over several turns.</summary>
-    internal sealed record LongScan(IRunScan Scan, ListPlace After, Action OnEnded);
+    /// <summary>A scan over several turns. <paramref name="OnEnded"/> is told whether it is whole: it gives way when memory is short.</summary>
+    internal sealed record LongScan(IRunScan Scan, ListPlace After, Action<bool> OnEnded)
+    {
+        /// <summary>A list is of no use after its asker has gone, while a count is kept for the next one.</summary>
+        public long UntilTicks { get; init; } = long.MaxValue;
+    }
 }

@@ -40,7 +40,8 @@ internal sealed class WorkflowLister(
         foreach (var cell in cells.OfKind(CellKind.Status))
         {
             yield return (cell.Status.Detail.Failure.Code, cell.Status.Detail.Failure.Message);
-            if (!cell.Status.IsControl || cells.ChildOf((int)cell.Key.Subkey.A) is not { } child) continue;
+            if (!cell.Status.IsControl || DerivedRun.Of(cells).IsRestingJob) continue;
+            if (cells.ChildOf((int)cell.Key.Subkey.A) is not { } child) continue;
             foreach (var error in ErrorsOf(child)) yield return error;
         }
 

@@ -12,11 +12,11 @@ namespace Swim.Core.Kernel;
 internal sealed class Outlook(ReplicaParts parts)
 {
     /// <summary>True while a task planned here waits for a limit or a slot, or is claimed.</summary>
-    public bool HasOpenTasks => parts.Planner is var planner
-        && (planner.Waiting.Queue.Tasks.Count > 0 || planner.Waiting.Gates.Count > 0 || planner.Claims.Workflows.Any());
+    public bool HasOpenTasks =>
+        parts.Due.IsBehind || Waiting.Queue.Tasks.Count > 0 || Waiting.Gates.Count > 0 || parts.Planner.Claims.Workflows.Any();
 
     /// <summary>The same without the tasks that wait for a handler which no worker has, since time does not help those.</summary>
-    public bool HasLiveTasks => parts.Planner.Claims.Workflows.Any() || Waiting.Queue.NextTicks != long.MaxValue
+    public bool HasLiveTasks => parts.Due.IsBehind || parts.Planner.Claims.Workflows.Any() || Waiting.Queue.NextTicks != long.MaxValue
         || Waiting.Queue.Tasks.Lines.Any(line => line.Count > 0 && IsServed(line.Key.Need))
         || Waiting.Gates.Tasks.Any(task => Waiting.Queue.Tasks.Find(task) is null);
 
@@ -52,6 +52,7 @@ internal sealed class Outlook(ReplicaParts parts)
     /// <summary>True if the tree of that workflow has a task that is ready, runs, or is retried within that time.</summary>
     public bool IsAtWork(WorkflowId workflow, Now now, TimeSpan time)
     {
+        if (parts.Due.IsBehind) return true;
         var ready = Waiting.Queue.Tasks.Entries.Select(static entry => entry.Item).Concat(Waiting.Gates.Tasks);
         return RetriesWithin(now, time).Concat(ready).Concat(Waiting.Breakers.Held).Select(static task => task.Workflow)
             .Concat(parts.Planner.Claims.Workflows).Select(RootOf).Contains(RootOf(workflow));

@@ -50,7 +50,7 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
 
         if (step is null) return;
         foreach (var cells in step.Select(store.Find).OfType<WorkflowCells>()) table.RestIfSmall(DerivedRun.Of(cells));
-        planner.Waiting.HoldsLimits = runs.IsFindingWork;
+        planner.Waiting.Gates.PostponesAsking = runs.IsFindingWork;
         if (runs.IsUnderWay) planner.Waiting.CallNext();
     }
 

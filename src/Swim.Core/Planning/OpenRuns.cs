@@ -45,7 +45,7 @@ internal sealed class OpenRuns(ReplicaCall call, CellStore store, Planner planne
         var found = new List<WorkflowId>();
         var left = call.Settings.StepWorkflows * PlanCost;
         _soon.GoOn(runs.Open, id => TryTake(id, run => !run.IsDueAfter(call.Now.WallMs + SoonMs)));
-        if (found.Count > 0) _hasFoundNew = found.Exists(id => !planner.Waiting.Backlog.Has(id) && store.Find(id)!.IsOpen);
+        _hasFoundNew |= found.Exists(id => !planner.Waiting.Backlog.Has(id) && store.Find(id)!.IsOpen);
         _hasFoundNew &= _soon.IsUnderWay;
         if (!_soon.IsUnderWay) _later.GoOn(runs.Open, id => TryTake(id, static run => run.IsRestingJob));
         if (_added is { } added) found.AddRange(runs.WithAttempts.Where(id => IsIn(added, id) && Touch(store.Find(id)!)));

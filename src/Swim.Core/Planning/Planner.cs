@@ -105,6 +105,7 @@ internal sealed class Planner
         if (_store.Find(id) is not { } cells)
         {
             _methods.Forget(id);
+            Waiting.Forget(id);
             return;
         }
 
@@ -268,6 +269,9 @@ internal sealed class Planner
         using var holding = cells.TakeInHand();
         if (next.Task == Agenda.Timer && run.Method is { } method) run.Touch(method.Task.Index);
         if (cells.HasLostKey) YieldKey(cells);
+
+        // A cancel of its key may have come while another node planned, and the pass after that may not have reached it yet.
+        if (KeyKeeper.MayStop(cells)) Keys.OnChanged(cells.Id);
         if (!Agenda.IsWhole(next) && _flow.Prepare(cells, run)) Look(cells, run, run.Definition.Tasks[next.Task], turn);
         else if (!Agenda.IsWhole(next)) run.Touch(next.Task);
         Advance(cells);

@@ -60,14 +60,18 @@ internal sealed class WaitingRoom
 
     public UnservedWork Unserved { get; }
 
-    /// <summary>While this is true, no further task asks for its limits: an older one with the same key may not have been found yet.</summary>
-    public bool HoldsLimits { get; set; }
-
     /// <summary>Follows members and workers; before anything is planned.</summary>
     public void Follow()
     {
         _demands.Follow();
-        if (Backlog.TakeGone() is not { } gone) return;
+        if (Backlog.TakeGone() is { } gone) Drop(gone);
+    }
+
+    /// <summary>The workflow was deleted.</summary>
+    public void Forget(WorkflowId workflow) => Drop(Backlog.Take(workflow));
+
+    private void Drop(IEnumerable<TaskRef> gone)
+    {
         foreach (var task in gone)
         {
             Queue.Leave(task);
@@ -98,7 +102,7 @@ internal sealed class WaitingRoom
     }
 
     /// <summary>A task or workflow whose time has come, or whose limits have news; null for none.</summary>
-    public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? (HoldsLimits ? null : Gates.TakeMoved());
+    public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? Gates.TakeMoved();
 
     /// <summary>The first task in the queue for which a slot is in hand; null for none.</summary>
     public Turn? TakeTurn() => Queue.TakeNext(Credits);
@@ -146,7 +150,7 @@ internal sealed class WaitingRoom
 
     private void CallAt(long ticks)
     {
-        if (_call.Now.Ticks >= _timerTicks || ticks < _timerTicks)
-            _call.Outbox.SetTimer(new NodeTimer(Timer, 0, 0), _timerTicks = Math.Max(ticks, _call.Now.Ticks + Now.TicksPerMs));
+        ticks = Math.Max(ticks, _call.Now.Ticks + Now.TicksPerMs);
+        if (_call.Now.Ticks >= _timerTicks || ticks < _timerTicks) _call.Outbox.SetTimer(new NodeTimer(Timer, 0, 0), _timerTicks = ticks);
     }
 }

@@ -179,6 +179,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
             (var job, _dueMs) = RestingJob.Of(cells, _state!, Summary!);
             _job = share(job);
             _summary = _job.Summary;
+            cells.Charge(_job.HeldBytes);
         }
 
         _isReviewed &= !_state!.IsTouched;
@@ -196,6 +197,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     {
         _state?.OnCell(key);
         CountEffects();
+        if (_job is not null) cells.Charge(-_job.HeldBytes);
         (_summary, _job, _isReviewed) = (null, null, false);
         // The parent shows how far its child is.
         if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);

@@ -16,13 +16,20 @@ namespace Swim.Core.Runs;
 /// <param name="KeepsFailing">As <see cref="OpenWork.KeepsFailing"/>.</param>
 internal sealed record RestingJob(RunSummary Summary, RunActivity Activity, TaskNeed? Need, bool KeepsFailing)
 {
+    /// <summary>Jobs with labels seldom share one.</summary>
+    public long HeldBytes =>
+        Summary.Facts?.Labels.Sum(static label => HeldMemory.OfSummaryLabel + (sizeof(char) * label.Length)) ?? 0;
+
+    public static bool IsJob(WorkflowDefinition definition) => definition.Tasks.Count == 1 || Jobs.IsDelayed(definition);
+
     /// <summary>True for an open run of one task, with or without a delay, whose states have nothing that its cells lack.</summary>
     public static bool IsPossible(WorkflowCells cells, RunState run) =>
-        (run.Definition.Tasks.Count == 1 || Jobs.IsDelayed(run.Definition))
+        IsJob(run.Definition)
         && run[run.Definition.Tasks.Count - 1] is TaskState.Pending or TaskState.RetryWait
         && run is { HasMemory: false, Shown: null, Method: null, Effects: null, Comparisons: null, Phase: WorkflowPhase.Active }
         && cells is { Lineage: null, EventCount: 0, IsPaused: false }
-        && run.Definition is { Consistency: not WorkflowConsistency.Majority, Tasks: [.., { IsControl: false }] }
+        && run.Definition is { Consistency: not WorkflowConsistency.Majority, Tasks: [.., { IsControl: false } last] }
+        && !last.Scheduling.Placement.HasHome
         && run.LastArgumentBytes < MemoryShares.LargeValueBytes
         && (run.Definition.Tasks.Count == 1 || IsPlainDelay(run.Definition.Tasks));
 

@@ -26,6 +26,7 @@ internal sealed class RunTable
     private const long GoneBytesPerEntry = 64;
 
     private const int SharedJobsMax = 1_024;
+    private const int SearchedTasksMax = 1_024;
 
     private readonly PagedSet<Placed> _placed = new();
     private readonly PagedSet<WorkflowId> _open = new();
@@ -264,7 +265,7 @@ internal sealed class RunTable
     private static bool MayHaveAttempts(WorkflowCells cells, RunState state)
     {
         if (state.CountOf(TaskState.Claimed) + state.CountOf(TaskState.Running) == 0) return false;
-        if (state.Definition.Tasks.Count > FewTasksMax) return true;
+        if (state.Definition.Tasks.Count > SearchedTasksMax) return true;
         for (var task = 0; task < state.Definition.Tasks.Count; task++)
         {
             if (state[task] is TaskState.Claimed or TaskState.Running && cells.StatusOf(task)?.IsControl != true) return true;

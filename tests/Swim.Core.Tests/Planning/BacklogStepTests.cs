@@ -92,6 +92,36 @@ public sealed class BacklogStepTests
     }
 
     [Fact]
+    public void A_pass_takes_one_step_in_a_millisecond_however_many_inputs_come()
+    {
+        var (cluster, _) = Filled(nodes: 2);
+        var survivor = cluster.Replicas[new NodeId(1)];
+        cluster.Kill(2);
+        for (var input = 0; input < 20; input++) cluster.Begin(1, new GetCommand("default", default, TimeSpan.Zero));
+        var before = survivor.InHand.Passed;
+
+        cluster.RunFor(20);
+
+        Assert.InRange(survivor.InHand.Passed - before, 1, 50);
+    }
+
+    [Fact]
+    public void Jobs_under_one_concurrency_key_keep_their_order_through_a_restart()
+    {
+        const string Job = """{"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":2000},"concurrency":"k"}]}""";
+        var (cluster, _) = Filled(nodes: 1);
+        var jobs = Enumerable.Range(0, 20).Select(static at => KernelCluster.Submission(Job, $"keyed-{at}")).ToList();
+        foreach (var job in jobs) cluster.Ask(1, job);
+        cluster.Kill(1);
+        var waiting = jobs.Select(static job => job.Id).Except(_started).ToList();
+
+        cluster.Restart(1);
+        cluster.RunFor(80_000);
+
+        Assert.Equal(waiting, _started.Where(waiting.Contains));
+    }
+
+    [Fact]
     public void Lists_and_counts_of_many_steps_are_whole_and_wake_no_job()
     {
         var (cluster, ids) = Filled(nodes: 1);

@@ -8,6 +8,9 @@ namespace Swim.Core.Cells;
 /// </summary>
 internal sealed class CellPages(PageSource source)
 {
+    // A checkpoint or backup makes the payloads of a bucket whole again, all at once. So a crowded one shares no more of them.
+    private const int SharingRowsMax = 2_048;
+
     private readonly List<CellPage> _pages = [];
     private readonly Stack<int> _free = [];
 
@@ -33,7 +36,7 @@ internal sealed class CellPages(PageSource source)
     {
         var row = TakeRow();
         ReadOnlySpan<byte> delta = default;
-        var template = mayShare ? source.Templates.Match(cell, out delta) : (byte)0;
+        var template = mayShare && row < SharingRowsMax ? source.Templates.Match(cell, out delta) : (byte)0;
         ref var added = ref At(row);
         added.Set(cell, template == 0 ? cell.PayloadBytes : delta, template);
         if (added.IsLong) added.Slot = Keep(template == 0 ? cell.PayloadBytes : delta.ToArray());

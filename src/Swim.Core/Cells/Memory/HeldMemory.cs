@@ -26,6 +26,12 @@ internal sealed class HeldMemory
     /// <summary>What is derived and kept for the run of a workflow method, beside its entries, steps and events.</summary>
     public const int OfJournal = 2_500;
 
+    /// <summary>The place of a job in the lines of its limits.</summary>
+    public const int OfPassage = 1_900;
+
+    /// <summary>A label that the summary of a waiting job keeps, beside its characters.</summary>
+    public const int OfSummaryLabel = 300;
+
     public const int OfJournalEntry = 220;
 
     /// <summary>A step of such a run, beside its texts.</summary>

@@ -27,6 +27,10 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private readonly PermitBook _permits = new(call);
     private readonly Trials _trials = new(call);
     private readonly Queue<TaskRef> _moved = [];
+    private int _askedInTurn;
+
+    /// <summary>While this is true, no further task asks for a permit: an older one with the same key may not have been found yet.</summary>
+    public bool PostponesAsking { get; set; }
 
     /// <summary>The tasks that wait for limits, or hold them.</summary>
     public IEnumerable<TaskRef> Tasks => _passages.Keys.Concat(_trials.Tasks);
@@ -116,8 +120,9 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     public TaskRef? TakeMoved()
     {
         while (_places.TakeAdmitted() is { } placed) GoOn(placed);
-        while (_asking.TakeAdmitted() is { } asking)
+        while (!PostponesAsking && _askedInTurn < AheadMax && _asking.TakeAdmitted() is { } asking)
         {
+            _askedInTurn++;
             if (asking.Permits.Count == 0) _ahead.Enter(asking, KindOf(asking), AheadMax);
             else _permits.Want(asking, asking.Awaited!);
         }
@@ -137,6 +142,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     /// <summary>Sends what this call has to say.</summary>
     public void Tell()
     {
+        _askedInTurn = 0;
         _permits.Tell();
         _trials.Tell();
     }
@@ -177,12 +183,15 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private Passage Open(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {
         Close(terms.Ref, isHandedOver: false);
-        return _passages[terms.Ref] = new Passage(cells, terms, generation, attempt);
+        var passage = _passages[terms.Ref] = new Passage(cells, terms, generation, attempt);
+        store.Commons.Memory.Add(passage.HeldBytes);
+        return passage;
     }
 
     private void Close(TaskRef task, bool isHandedOver)
     {
         if (!_passages.Remove(task, out var passage)) return;
+        store.Commons.Memory.Add(-passage.HeldBytes);
         _places.Leave(passage);
         GiveUp(passage, from: 0, tells: !isHandedOver || !passage.HasStarted);
     }

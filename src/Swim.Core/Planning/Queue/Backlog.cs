@@ -78,8 +78,19 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         _hasStepped = IsBehind;
         var gone = step.FindAll(counted => IsGone(counted.Id));
         gone.ForEach(Drop);
-        return gone.SelectMany(static counted => Enumerable.Range(0, counted.AllTasks).Select(task => new TaskRef(counted.Id, task)));
+        return gone.SelectMany(TasksOf);
     }
+
+    /// <summary>The same for one workflow.</summary>
+    public IEnumerable<TaskRef> Take(WorkflowId workflow)
+    {
+        if (_counts.Find(new Counted(workflow)) is not { } gone) return [];
+        Drop(gone);
+        return TasksOf(gone);
+    }
+
+    private static IEnumerable<TaskRef> TasksOf(Counted counted) =>
+        Enumerable.Range(0, counted.AllTasks).Select(task => new TaskRef(counted.Id, task));
 
     // A job that is not due yet asks nothing of the workers.
     private static int CountOf(RunState run) => Jobs.IsDelayed(run.Definition) && !run[Jobs.Wait].IsTerminal()

@@ -10,11 +10,14 @@ namespace Swim.Core.Planning.Queue;
 /// </summary>
 internal sealed class Deadlines(ReplicaCall call)
 {
+    private const int CrowdMin = 1_024;
+
     private readonly PagedSet<ByTime> _usual = new();
     private readonly PagedSet<ByTime> _urgent = new();
     private readonly PagedSet<ByTask> _byTask = new();
     private readonly ClockJumps _jumps = new();
     private long _skippedTicks;
+    private (long Ticks, int Count) _dueAtOnce;
 
     /// <summary>True for deadlines that limit a wait on this node, which a jump must not cut short.</summary>
     public bool IgnoresJumps { get; init; }
@@ -26,6 +29,9 @@ internal sealed class Deadlines(ReplicaCall call)
     public IEnumerable<(long Ticks, TaskRef Task)> All => (_urgent.Count == 0 ? _usual.AsEnumerable() : _usual.Concat(_urgent).Order())
         .Select(one => (one.Ticks - SkippedTicks(), one.Task));
 
+    // A breaker that closes wakes all its tasks at once, which is a burst too.
+    private bool IsCrowded => _dueAtOnce.Count >= CrowdMin;
+
     private ByTime? FirstUrgent => _urgent.Count > 0 ? _urgent.Min : null;
 
     private ByTime? First => _usual.Count == 0 || FirstUrgent?.CompareTo(_usual.Min) < 0 ? FirstUrgent : _usual.Min;
@@ -34,9 +40,10 @@ internal sealed class Deadlines(ReplicaCall call)
     public void Add(TaskRef task, TimeSpan after, bool isCritical = false)
     {
         Remove(task);
+        if (after <= TimeSpan.Zero) _dueAtOnce = (call.Now.Ticks, _dueAtOnce.Ticks == call.Now.Ticks ? _dueAtOnce.Count + 1 : 1);
         var deadline = new ByTime(call.Now.After(after) + SkippedTicks(), task);
         _byTask.Put(new ByTask(deadline.Ticks, task));
-        (isCritical || after <= TimeSpan.Zero ? _urgent : _usual).Put(deadline);
+        (isCritical || (after <= TimeSpan.Zero && !IsCrowded) ? _urgent : _usual).Put(deadline);
     }
 
     public void Remove(TaskRef task)

@@ -43,7 +43,10 @@ internal sealed class HistoryLister(
         RunScans.LongScan BeginLong()
         {
             var (page, files) = (lister.Begin(list, served, missing), FilesFor(list));
-            return new(page, list.After, () => Finish(served, later, () => WithSealed(list, served, page.Result, files, later)));
+            return new(page, list.After, isWhole => Finish(isWhole, served, later, () => WithSealed(list, served, page.Result, files, later)))
+            {
+                UntilTicks = call.Now.After(call.Settings.ListTimeout),
+            };
         }
 
         void ListAgain(bool canList)
@@ -71,7 +74,7 @@ internal sealed class HistoryLister(
             }
 
             var (count, files) = (overviews.Begin(overview.Namespace, served), FilesIfAny());
-            return new(count, ListPlace.Start, () => Finish(served, later, () => AddSealed(count, files)));
+            return new(count, ListPlace.Start, isWhole => Finish(isWhole, served, later, () => AddSealed(count, files)));
         }
 
         PageReply? AddSealed(Overviews.Count count, List<FileSnapshot>? files)
@@ -104,9 +107,9 @@ internal sealed class HistoryLister(
     });
 
     // A bucket that was handed over during the scan is missing from its result.
-    private void Finish(BucketSet served, Action<PageReply?> later, Func<PageReply?> result)
+    private void Finish(bool isWhole, BucketSet served, Action<PageReply?> later, Func<PageReply?> result)
     {
-        if (!served.Members.All(IsServed)) later(null);
+        if (!isWhole || !served.Members.All(IsServed)) later(null);
         else if (result() is { } page) later(page);
     }
 
