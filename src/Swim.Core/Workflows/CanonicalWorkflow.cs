@@ -22,13 +22,13 @@ public static class CanonicalWorkflow
     /// <summary>With <paramref name="elements"/>, the bytes of a child that has this body.</summary>
     internal static byte[] WriteChild(WorkflowDefinition definition, int? elements)
     {
-        var buffer = new CanonicalBuffer();
+        var buffer = CanonicalBuffer.Rent();
         buffer.Open('{');
         if (definition.Level > 0) WriteField(buffer, LevelName, definition.Level);
         WriteField(buffer, "$of", elements);
         WriteFields(buffer, definition);
         buffer.Close('}');
-        return buffer.ToArray();
+        return buffer.Finish();
     }
 
     /// <summary>True when these canonical bytes are of a child; the first of them are enough.</summary>

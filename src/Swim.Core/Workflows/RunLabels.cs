@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
@@ -11,16 +12,25 @@ public static class RunLabels
     public const int CountMax = 32;
 
     // A list has 1,000 workflows with their labels in one answer.
-    private const int BytesMax = 2_048;
+    internal const int BytesMax = 2_048;
 
     /// <summary>What is wrong with a set of labels; null for nothing.</summary>
-    public static string? FaultOf(IReadOnlyDictionary<string, string> labels)
+    public static string? FaultOf(IReadOnlyDictionary<string, string> labels) => FaultIn(labels.ToArray());
+
+    /// <inheritdoc cref="FaultOf"/>
+    internal static string? FaultIn(ReadOnlySpan<KeyValuePair<string, string>> labels)
     {
-        if (labels.Count > CountMax || labels.Sum(static one => System.Text.Encoding.UTF8.GetByteCount(one.Key + one.Value)) > BytesMax)
+        var bytes = 0L;
+        foreach (var (name, value) in labels) bytes += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value);
+        if (labels.Length > CountMax || bytes > BytesMax)
             return $"A workflow can have {CountMax} labels of {BytesMax} bytes together: remove or shorten some.";
-        return labels.Where(static one => !IsName(one.Key) || one.Value.Any(char.IsControl)).Select(static one =>
-            $"The label '{DocumentPath.Shorten(one.Key)}' needs a name of letters, digits and _-./ and a value in one line.")
-                .FirstOrDefault();
+        foreach (var (name, value) in labels)
+        {
+            if (!IsLabel(name, value))
+                return $"The label '{DocumentPath.Shorten(name)}' needs a name of letters, digits and _-./ and a value in one line.";
+        }
+
+        return null;
     }
 
     /// <summary>The definition with these labels in place of its own.</summary>
@@ -33,14 +43,35 @@ public static class RunLabels
         };
 
     /// <summary>By name.</summary>
-    public static Dictionary<string, string> ToMap(IEnumerable<string> labels) =>
-        labels.Select(static label => label.Split('=', 2)).DistinctBy(static pair => pair[0])
-            .ToDictionary(pair => pair[0], pair => pair[^1]);
+    public static Dictionary<string, string> ToMap(IEnumerable<string> labels)
+    {
+        var map = new Dictionary<string, string>();
+        AddTo(map, labels);
+        return map;
+    }
+
+    internal static void AddTo(IDictionary<string, string> map, IEnumerable<string> labels)
+    {
+        foreach (var label in labels)
+        {
+            var sign = label.IndexOf('=', StringComparison.Ordinal);
+            map.TryAdd(sign < 0 ? label : label[..sign], label[(sign + 1)..]);
+        }
+    }
 
     internal static JsonObject? ToJson(IReadOnlyList<string> labels) =>
         labels.Count == 0 ? null : new(ToMap(labels).Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
 
     /// <summary>True where a label can have that name.</summary>
-    public static bool IsName(string name) =>
-        name.Length > 0 && name.All(static unit => char.IsLetterOrDigit(unit) || "_-./".Contains(unit));
+    public static bool IsName(string name) => IsLabel(name, "");
+
+    internal static bool IsLabel(ReadOnlySpan<char> name, ReadOnlySpan<char> value)
+    {
+        foreach (var unit in name)
+        {
+            if (!char.IsLetterOrDigit(unit) && unit is not ('_' or '-' or '.' or '/')) return false;
+        }
+
+        return !name.IsEmpty && !ControlCharacters.AreIn(value);
+    }
 }

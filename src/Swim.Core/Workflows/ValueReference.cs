@@ -163,4 +163,8 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         fault = why;
         return null;
     }
+
+    /// <summary>Returns the member or element that one step of a path leads to, or null.</summary>
+    internal static DocumentNode? Step(DocumentNode value, string step) =>
+        value.Kind == DocumentKind.List && TryIndex(step, value.Items.Count, out var index) ? value.Items[index] : value.Find(step);
 }

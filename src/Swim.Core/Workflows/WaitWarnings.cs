@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
@@ -26,26 +25,8 @@ internal static class WaitWarnings
     }
 
     /// <summary>The values of a wait are checked when it begins, which may be days after the input was accepted.</summary>
-    public static IEnumerable<string> OfInput(WorkflowDefinition definition, ReadOnlyMemory<byte> input) => input.IsEmpty
-        ? []
-        : OfInput(definition, new Lazy<JsonNode?>(() => CanonicalJson.TryRead(input.Span, out var value) ? value : null));
-
-    private static IEnumerable<string> OfInput(WorkflowDefinition definition, Lazy<JsonNode?> input) => definition.Tasks.SelectMany(task =>
-        task.Flow.Body is { Group.Kind: not GroupKind.Run } body ? OfInput(body, input)
-        : task.Tool != ControlTools.Wait ? []
-        : task.Arguments.Select(one => Filled(one.Value, input) is { } value ? WaitTerms.FaultOf(one.Key, value) : null)
-            .OfType<string>().Select(fault => $"Task '{task.Id}' will fail with this input. {fault}"));
-
-    // Null unless the value is made of the input alone.
-    private static string? Filled(JsonNode? written, Lazy<JsonNode?> input)
-    {
-        var references = ValueTemplate.ReferencesIn(written).ToList();
-        if (references.Count == 0 || !references.TrueForAll(one => one.IsInput && At(input.Value, one) is JsonValue)) return null;
-        return ValueTemplate.Parse(ValueTemplate.TextOf(written), out _)?.Fill(one => ValueTemplate.TextOf(At(input.Value, one)));
-    }
-
-    private static JsonNode? At(JsonNode? input, ValueReference reference) => reference.Steps.Aggregate(input, static (node, step) =>
-        node is JsonArray items && ValueReference.TryIndex(step, items.Count, out var index) ? items[index] : (node as JsonObject)?[step]);
+    public static IEnumerable<string> OfInput(WorkflowDefinition definition, ReadOnlyMemory<byte> input) =>
+        input.IsEmpty ? [] : new WaitInputs(definition).FaultsWith(input);
 
     private static string Shown(TaskDefinition wait) =>
         DocumentPath.Shorten(ValueTemplate.ToShown(ValueTemplate.TextOf(wait.Arguments["event"])));

@@ -61,6 +61,11 @@ public sealed record WorkflowDefinition(
     /// <summary>The task that is a workflow method, or null.</summary>
     internal TaskDefinition? Method { get; init; }
 
+    /// <summary>
+    /// The definition that this one equals but for its labels and one concurrency key, or null. What is derived is kept only there.
+    /// </summary>
+    internal WorkflowDefinition? Shared { get; init; }
+
     /// <summary>Its tasks and those of all bodies and compensations in it, each once.</summary>
     public IEnumerable<TaskDefinition> AllTasks => Tasks.SelectMany(static task => (task.Flow.Body, task.Compensation) switch
     {
@@ -81,28 +86,36 @@ public sealed record WorkflowDefinition(
     /// <summary>
     /// The events that its tree waits for. Null where that is not known: a name is made at run time, or a handler may return a workflow.
     /// </summary>
-    internal SortedSet<string>? EventNames =>
-        (field ??= new(AllTasks.Select(EventOf).OfType<string>(), StringComparer.Ordinal)).Contains("") ? null : field;
+    internal SortedSet<string>? EventNames => Shared is not null
+        ? Shared.EventNames
+        : (field ??= new(AllTasks.Select(EventOf).OfType<string>(), StringComparer.Ordinal)).Contains("") ? null : field;
 
     /// <summary>The secrets that it names, each as its reference.</summary>
-    internal HashSet<string> Secrets => field ??=
+    internal HashSet<string> Secrets => field ??= Shared?.Secrets ??
     [
         .. AllTasks.SelectMany(static task => ValueTemplate.ReferencesIn(task.Arguments))
             .Where(static reference => reference.Task is [Variables.Secret, ..]).Select(static secret => secret.Write(anyScript: true)),
     ];
 
     /// <summary>The stage that has a task of that name, or null.</summary>
-    internal TaskDefinition? StageOf(string id) => (_stageOf ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
+    internal TaskDefinition? StageOf(string id) => Shared is not null
+        ? Shared.StageOf(id)
+        : (_stageOf ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
         .SelectMany(static stage => stage.Flow.Body!.Tasks.Select(task => (task.Id, stage))).ToDictionary()).GetValueOrDefault(id);
 
     /// <summary>The indexes of the tasks that are no steps of their own. The elements of a loop are not looked into.</summary>
-    internal IReadOnlyList<int> Added => field ??= Template is null ? AddedTasks.Among(Tasks, static task => (task.Id, task.Tool)) : [];
+    internal IReadOnlyList<int> Added =>
+        field ??= Shared?.Added ?? (Template is null ? AddedTasks.Among(Tasks, static task => (task.Id, task.Tool)) : []);
 
     /// <summary>The ID of a task as the document has it.</summary>
     internal string WrittenIdOf(int task) => (Template?.Tasks[task % Width] ?? Tasks[task]).Id;
 
     /// <summary>The task of that name, or null.</summary>
-    public TaskDefinition? Find(string id) => (_byId ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
+    public TaskDefinition? Find(string id)
+    {
+        if (Shared is not null) return Shared.Find(id) is { } found ? Tasks[found.Index] : null;
+        return (_byId ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
+    }
 
     private static string? EventOf(TaskDefinition task) => task.Need.IsForWorker ? ""
         : task.Tool != ControlTools.Wait || task.Arguments["event"] is not { } written ? null

@@ -37,6 +37,10 @@ public static class WorkflowDocument
     internal static bool LooksLikeJson(string text) => text.AsSpan().TrimStart("\uFEFF \t\r\n") is ['{', .. var rest]
         && !(rest.TrimStart() is [var first, ..] && (char.IsLetter(first) || first is '\'' or '#' or '$' or '_'));
 
+    /// <summary>Tells whether a document is read as JSON.</summary>
+    internal static bool IsJson(string document, string format) =>
+        format is "json" or "json4" || (format.Length == 0 && LooksLikeJson(document));
+
     private static IEnumerable<string> PathsIn(DocumentNode node) => node.Members.SelectMany(static member => member switch
     {
         { Name: "run", Value.Kind: DocumentKind.Text } => [member.Value.Value],

@@ -51,7 +51,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         Check("idempotency_key", request.IdempotencyKey);
         CheckWait(request.WaitMs);
         var terms = JobMapping.TermsOf(request, ApiCall.Of(context));
-        var (read, definition, inputBytes) = await _compiler.CompileAsync(request, context).ConfigureAwait(false);
+        var (read, definition, inputBytes) = await _compiler.CompileSharedAsync(request, context).ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
             : WorkflowId.FromRandom(StableHash.Of(node.NewGuid().ToString()), definition, inputBytes);

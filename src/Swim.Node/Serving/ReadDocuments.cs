@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Reading;
+using Swim.Core.Workflows.Sharing;
 
 namespace Swim.Node.Serving;
 
@@ -17,8 +19,13 @@ internal sealed class ReadDocument(WorkflowDefinition definition)
     /// <summary>True where a task is given the submitter's trace.</summary>
     public bool UsesTrace { get; } = definition.Level > 0 || definition.Tasks.Any(static task => ToolTrace.Concerns(task.Tool));
 
-    /// <summary>True where an input may give cause for warnings.</summary>
-    public bool HasWaits { get; } = definition.AllTasks.Any(static task => task.IsControl);
+    /// <summary>Gets the values for which an input may give cause for warnings.</summary>
+    public WaitInputs Waits => field ??= new(definition);
+
+    public CanonicalTemplate Template => field ??= new(Canonical);
+
+    /// <summary>Gets the same with a label that stands for those of a submission. Labels raise the language level.</summary>
+    public ReadDocument Labelled => field ??= new(RunLabels.Put(definition, new Dictionary<string, string> { ["_"] = "" }));
 
     /// <summary>What the reading asked of its input. It is null if the definition was changed afterwards.</summary>
     public InputQuestions? Questions { get; init; }
@@ -43,19 +50,22 @@ internal sealed class ReadDocuments
     private readonly ConcurrentDictionary<Key, Entry> _known = new();
     private int _length;
 
+    public KeylessTexts Keyless { get; } = new();
+
     /// <summary>Null where it has to be read.</summary>
     public ReadDocument? Find(WorkflowSource source, RunInput input, ClusterSight sight) =>
-        KeyOf(source, input) is { } key && _known.TryGetValue(key, out var entry) && entry.Sight.IsSameAs(sight)
-        && entry.Questions.AreAnsweredAlikeBy(input)
-            ? entry.Read
-            : null;
+        EntryOf(source, input.IsGiven, sight) is { } entry && entry.Questions.AreAnsweredAlikeBy(input) ? entry.Read : null;
+
+    /// <summary>Does the same for an input as it was parsed, which is null if there is none.</summary>
+    public ReadDocument? Find(WorkflowSource source, DocumentNode? input, ClusterSight sight) =>
+        EntryOf(source, input is not null, sight) is { } entry && entry.Questions.AreAnsweredAlikeBy(input) ? entry.Read : null;
 
     /// <summary><paramref name="input"/> has the questions of the reading, and <paramref name="sight"/> was taken before it.</summary>
     public void Keep(WorkflowSource source, RunInput input, ClusterSight sight, ReadDocument read)
     {
         // A few characters may stand for very many tasks.
         var length = Math.Max(source.Length, LengthOfEntry * read.Definition.AllTasks.Count());
-        if (KeyOf(source, input) is not { } key || length > TotalLengthMax) return;
+        if (KeyOf(source, input.IsGiven) is not { } key || length > TotalLengthMax) return;
         if (!_known.ContainsKey(key) && Interlocked.Add(ref _length, length) > TotalLengthMax)
         {
             _known.Clear();
@@ -65,8 +75,11 @@ internal sealed class ReadDocuments
         _known[key] = new Entry(read, input.Questions!, sight);
     }
 
-    private static Key? KeyOf(WorkflowSource source, RunInput input) =>
-        source.Length > LengthMax ? null : new Key(source.Document, source.Format, IncludedOf(source), input.IsGiven);
+    private Entry? EntryOf(WorkflowSource source, bool hasInput, ClusterSight sight) =>
+        KeyOf(source, hasInput) is { } key && _known.TryGetValue(key, out var entry) && entry.Sight.IsSameAs(sight) ? entry : null;
+
+    private static Key? KeyOf(WorkflowSource source, bool hasInput) =>
+        source.Length > LengthMax ? null : new Key(source.Document, source.Format, IncludedOf(source), hasInput);
 
     private static string IncludedOf(WorkflowSource source) => source.Included is not { Count: > 0 } included
         ? ""

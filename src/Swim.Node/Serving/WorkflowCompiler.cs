@@ -28,11 +28,19 @@ internal sealed record CompiledWorkflow(ReadDocument Read, byte[] Definition, by
 internal sealed class WorkflowCompiler(IApiNode node)
 {
     private const int ProblemsMax = 100;
+    private const string InputField = "input_json";
 
     // Characters that are read without waiting for room: no more threads than there are can do so at once.
     private const int SmallLength = 4_096;
 
     private readonly PoolCheck _pools = new(node);
+
+    /// <summary>
+    /// Gives the same bytes and refusals as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext)"/>, from one reading for all
+    /// that differ only in labels and a concurrency key. The definition that was read may have placeholders for these.
+    /// </summary>
+    public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context) =>
+        await TryShareAsync(request, context).ConfigureAwait(false) ?? await CompileAsync(request, context).ConfigureAwait(false);
 
     /// <summary>With the submission's labels and consistency, and only with tools that its caller may use.</summary>
     public async ValueTask<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
@@ -40,9 +48,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
         var consistency = ReadConsistency(request.Consistency);
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
         var compiled = await CompileAsync(source, Admit, context.CancellationToken).ConfigureAwait(false);
-        if (CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge)
-            throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
-        return compiled;
+        return WithinLimit(compiled);
 
         ReadDocument Admit(ReadDocument read)
         {
@@ -61,9 +67,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
     public async ValueTask<CompiledWorkflow> CompileAsync(
         WorkflowSource source, Func<ReadDocument, ReadDocument> admit, CancellationToken cancel)
     {
-        using var room = source.Length + source.InputJson.Length <= SmallLength
-            ? null
-            : await EnterAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel).ConfigureAwait(false);
+        using var room = await EnterIfLargeAsync(source, cancel).ConfigureAwait(false);
         var input = ReadInput(source.InputJson);
         var read = admit(await FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
         return new CompiledWorkflow(read, read.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
@@ -93,15 +97,57 @@ internal sealed class WorkflowCompiler(IApiNode node)
 
     /// <inheritdoc cref="PoolCheck.Warnings"/>
     public IEnumerable<string> Warnings(ReadDocument read, ReadOnlyMemory<byte> input) =>
-        read.HasWaits && !input.IsEmpty ? _pools.Warnings(read.Definition, input) : WarningsOf(read);
+        !input.IsEmpty && read.Waits.FaultsWith(input).Any() ? _pools.Warnings(read.Definition, input) : WarningsOf(read);
 
-    public static RunInput ReadInput(string json, string field = "input_json")
+    public static RunInput ReadInput(string json, string field = InputField) => InputOf(Parse(json, field));
+
+    private static RunInput InputOf(DocumentNode? parsed) => new(parsed is not null, parsed?.ToJsonNode());
+
+    private static DocumentNode? Parse(string json, string field)
     {
-        if (json.Length == 0) return new RunInput(false, null);
-        return JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).TryGet(out var root, out var error)
-            ? new RunInput(true, root.ToJsonNode())
+        if (json.Length == 0) return null;
+        return JsonDocumentReader.ReadText(json).TryGet(out var root, out var error)
+            ? root
             : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
     }
+
+    private static CompiledWorkflow WithinLimit(CompiledWorkflow compiled) =>
+        CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
+            ? throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString())
+            : compiled;
+
+    // This gives null if the submission has to be compiled as it was written.
+    private async ValueTask<CompiledWorkflow?> TryShareAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    {
+        var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
+        if (request.Consistency.Length > 0 || source.Length > ReadDocuments.LengthMax) return null;
+        var cancel = context.CancellationToken;
+        using var room = await EnterIfLargeAsync(source, cancel).ConfigureAwait(false);
+        var input = Parse(source.InputJson, InputField);
+        var (document, key) = node.Documents.Keyless.Split(source.Document, source.Format);
+        if (key is not null) source = new WorkflowSource(document, source.Format, source.Included, source.InputJson);
+        var read = node.Documents.Find(source, input, node.Sight);
+        try
+        {
+            read ??= await ReadAsync(source, InputOf(input), cancel).ConfigureAwait(false);
+        }
+        catch (RpcException) when (key is not null)
+        {
+            // The columns in a refusal must be those of the original text.
+            return null;
+        }
+
+        ApiCall.Of(context)?.RequireTools(read.Guarded);
+        var labels = request.Labels.Count == 0 ? [] : LabelsOf(read.Definition, request.Labels);
+        if (labels.Length > 0) read = read.Labelled;
+        var canonical = key is null && labels.Length == 0 ? read.Canonical : read.Template.Fill(labels, key);
+        return canonical is null ? null : WithinLimit(new(read, canonical, input is null ? [] : CanonicalJson.Write(input)));
+    }
+
+    private async ValueTask<IDisposable?> EnterIfLargeAsync(WorkflowSource source, CancellationToken cancel) =>
+        source.Length + source.InputJson.Length <= SmallLength
+            ? null
+            : await EnterAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel).ConfigureAwait(false);
 
     private async Task<ReadDocument> ReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel)
     {
@@ -138,11 +184,14 @@ internal sealed class WorkflowCompiler(IApiNode node)
         return ApiErrors.Of(status, errors[0].Code, string.Join('\n', errors));
     }
 
-    private static WorkflowDefinition WithLabels(WorkflowDefinition definition, IReadOnlyDictionary<string, string> given)
+    private static WorkflowDefinition WithLabels(WorkflowDefinition definition, IReadOnlyDictionary<string, string> given) =>
+        RunLabels.Put(definition, LabelsOf(definition, given).ToDictionary());
+
+    private static KeyValuePair<string, string>[] LabelsOf(WorkflowDefinition definition, IReadOnlyDictionary<string, string> given)
     {
-        var labels = RunLabels.ToMap(definition.Labels);
-        foreach (var (name, value) in given) labels[name] = value;
-        return RunLabels.FaultOf(labels) is { } fault ? throw ApiErrors.Invalid(fault) : RunLabels.Put(definition, labels);
+        var all = definition.Labels.Count == 0 ? given : given.UnionBy(RunLabels.ToMap(definition.Labels), static label => label.Key);
+        var labels = all.ToArray();
+        return RunLabels.FaultIn(labels) is { } fault ? throw ApiErrors.Invalid(fault) : labels;
     }
 
     // Null leaves it to the document.

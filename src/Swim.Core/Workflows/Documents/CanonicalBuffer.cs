@@ -9,12 +9,35 @@ namespace Swim.Core.Workflows.Documents;
 /// <summary>Writes canonical JSON token by token; the caller gives names in sorted order.</summary>
 internal sealed class CanonicalBuffer
 {
+    private const int SpareBytesMax = 8 * 1024;
+
+    [ThreadStatic]
+    private static CanonicalBuffer? _spare;
+
     private readonly ArrayBufferWriter<byte> _bytes = new();
     private bool _first = true;
 
     public int Length => _bytes.WrittenCount;
 
+    /// <summary>Returns an empty buffer, which this thread may have used before.</summary>
+    public static CanonicalBuffer Rent()
+    {
+        var buffer = _spare ?? new CanonicalBuffer();
+        _spare = null;
+        return buffer;
+    }
+
     public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
+
+    /// <summary>Returns the bytes and gives the buffer back. It must not be used afterwards.</summary>
+    public byte[] Finish()
+    {
+        var bytes = ToArray();
+        _bytes.ResetWrittenCount();
+        _first = true;
+        if (_bytes.Capacity <= SpareBytesMax) _spare = this;
+        return bytes;
+    }
 
     public void Open(char bracket)
     {
@@ -44,6 +67,22 @@ internal sealed class CanonicalBuffer
     }
 
     public void Raw(string ascii) => Encoding.ASCII.GetBytes(ascii, _bytes);
+
+    public void Raw(ReadOnlySpan<byte> canonical) => _bytes.Write(canonical);
+
+    /// <summary>Sorts the members, and writes them as an object of strings.</summary>
+    public void TextMap(Span<KeyValuePair<string, string>> members)
+    {
+        members.Sort(static (one, other) => Utf8Order.Instance.Compare(one.Key, other.Key));
+        Open('{');
+        foreach (var (name, value) in members)
+        {
+            Name(name);
+            Text(value);
+        }
+
+        Close('}');
+    }
 
     public void Integer(long value) => Raw(value.ToString(System.Globalization.CultureInfo.InvariantCulture));
 

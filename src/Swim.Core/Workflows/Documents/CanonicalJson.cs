@@ -12,7 +12,12 @@ namespace Swim.Core.Workflows.Documents;
 public static class CanonicalJson
 {
     /// <summary>The bytes of <paramref name="value"/>; a null reference is JSON null.</summary>
-    public static byte[] Write(JsonNode? value) => Build(buffer => Write(buffer, value));
+    public static byte[] Write(JsonNode? value)
+    {
+        var buffer = CanonicalBuffer.Rent();
+        Write(buffer, value);
+        return buffer.Finish();
+    }
 
     /// <summary>The bytes of <paramref name="value"/>, places forgotten.</summary>
     public static byte[] Write(DocumentNode value) => WriteWithin(value, int.MaxValue)!;
@@ -20,8 +25,8 @@ public static class CanonicalJson
     /// <summary>The same; null as soon as it is clear that they are more than <paramref name="bytesMax"/>.</summary>
     internal static byte[]? WriteWithin(DocumentNode value, int bytesMax)
     {
-        var buffer = new CanonicalBuffer();
-        return TryWrite(buffer, value, bytesMax) ? buffer.ToArray() : null;
+        var buffer = CanonicalBuffer.Rent();
+        return TryWrite(buffer, value, bytesMax) ? buffer.Finish() : null;
     }
 
     /// <summary>The text of <paramref name="value"/>.</summary>
@@ -42,7 +47,9 @@ public static class CanonicalJson
         {
             case JsonObject members:
                 buffer.Open('{');
-                foreach (var (name, member) in members.OrderBy(member => member.Key, Utf8Order.Instance))
+                var sorted = members.ToArray();
+                Array.Sort(sorted, static (one, other) => Utf8Order.Instance.Compare(one.Key, other.Key));
+                foreach (var (name, member) in sorted)
                 {
                     buffer.Name(name);
                     Write(buffer, member);
@@ -71,7 +78,7 @@ public static class CanonicalJson
         {
             case DocumentKind.Map:
                 buffer.Open('{');
-                foreach (var member in value.Members.OrderBy(member => member.Name, Utf8Order.Instance))
+                foreach (var member in Sorted(value.Members))
                 {
                     buffer.Name(member.Name);
                     if (!TryWrite(buffer, member.Value, bytesMax)) return false;
@@ -96,10 +103,11 @@ public static class CanonicalJson
         return buffer.Length <= bytesMax;
     }
 
-    private static byte[] Build(Action<CanonicalBuffer> write)
+    private static IReadOnlyList<DocumentMember> Sorted(IReadOnlyList<DocumentMember> members)
     {
-        var buffer = new CanonicalBuffer();
-        write(buffer);
-        return buffer.ToArray();
+        if (members.Count < 2) return members;
+        var sorted = members.ToArray();
+        Array.Sort(sorted, static (one, other) => Utf8Order.Instance.Compare(one.Name, other.Name));
+        return sorted;
     }
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 
@@ -26,6 +27,16 @@ public static class JsonDocumentReader
             // The framework's reader reports bad syntax only by throwing; this is the one place where it is answered.
             return new DocumentReading(walk.SyntaxError(fault));
         }
+    }
+
+    /// <summary>Reads the UTF-8 form of a text.</summary>
+    internal static DocumentReading ReadText(string text)
+    {
+        const int OnStackMax = 512;
+        if (text.Length > OnStackMax) return Read(Encoding.UTF8.GetBytes(text));
+        Span<byte> utf8 = stackalloc byte[Encoding.UTF8.GetByteCount(text)];
+        Encoding.UTF8.GetBytes(text, utf8);
+        return Read(utf8);
     }
 
     private static DocumentError TooLarge(int bytes) => new(

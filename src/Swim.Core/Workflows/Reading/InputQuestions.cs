@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
@@ -26,6 +27,25 @@ public sealed class InputQuestions
     /// <summary>True where the reading would have come to the same with this input.</summary>
     public bool AreAnsweredAlikeBy(RunInput input) =>
         !_isIndirect && _asked.TrueForAll(one => Follow(input.Value, one.Path) == (one.Steps, one.Kind));
+
+    /// <summary>Tells the same for an input as it was parsed, which is null if there is none.</summary>
+    internal bool AreAnsweredAlikeBy(DocumentNode? input)
+    {
+        foreach (var (path, steps, kind) in _asked)
+        {
+            if (Follow(input, path) != (steps, kind)) return false;
+        }
+
+        return !_isIndirect;
+    }
+
+    private static (int Steps, string Kind) Follow(DocumentNode? value, IReadOnlyList<string> path)
+    {
+        if (value is null) return (0, ValueShape.KindOf(null));
+        var steps = 0;
+        for (; steps < path.Count && ValueReference.Step(value, path[steps]) is { } next; steps++) value = next;
+        return (steps, value.Describe());
+    }
 
     private static (int Steps, string Kind) Follow(JsonNode? value, IReadOnlyList<string> path)
     {

@@ -1,0 +1,100 @@
+using System.Buffers;
+using System.Text.Json;
+
+namespace Swim.Core.Workflows.Sharing;
+
+/// <summary>The labels and the concurrency key by which a stored definition differs from a shared one. Either may be null.</summary>
+internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
+{
+    /// <summary>Takes them out of canonical bytes, and writes the rest with placeholders. Returns null if there are none.</summary>
+    public static DefinitionVariant? Extract(ReadOnlySpan<byte> canonical, IBufferWriter<byte> rest)
+    {
+        if (canonical.IndexOf("\"labels\""u8) < 0 && canonical.IndexOf("\"concurrency\""u8) < 0) return null;
+        var parts = VaryingParts.In(canonical);
+        var copied = 0;
+        string[]? labels = null;
+        if (parts.LabelsAt is { } at)
+        {
+            labels = ReadLabels(canonical[at]);
+            if (labels is null) return null;
+            rest.Write(canonical[..at.Start]);
+            rest.Write("""{"_":""}"""u8);
+            copied = at.End.Value;
+        }
+
+        if (parts.Key is not null)
+        {
+            if (parts.KeyAt.Start.Value < copied) return null;
+            rest.Write(canonical[copied..parts.KeyAt.Start]);
+            rest.Write(VaryingParts.KeyPlaceholderJson);
+            copied = parts.KeyAt.End.Value;
+        }
+
+        rest.Write(canonical[copied..]);
+        return copied == 0 ? null : new DefinitionVariant(labels, parts.Key);
+    }
+
+    /// <summary>Puts them into the definition that was read from the rest. Returns null if the bytes need a full reading.</summary>
+    public WorkflowDefinition? ApplyTo(WorkflowDefinition? shared)
+    {
+        if (shared is not { Template: null }) return null;
+        var tasks = Key is null ? shared.Tasks : WithKey(shared.Tasks, Key);
+        return tasks is null ? null : shared with { Shared = shared, Tasks = tasks, Labels = Labels ?? shared.Labels };
+    }
+
+    private static TaskDefinition[]? WithKey(IReadOnlyList<TaskDefinition> shared, string key)
+    {
+        var tasks = shared.ToArray();
+        var found = 0;
+        foreach (ref var task in tasks.AsSpan())
+        {
+            for (var at = 0; at < task.Scheduling.Limits.Count; at++)
+            {
+                if (task.Scheduling.Limits[at].Key != VaryingParts.KeyPlaceholder) continue;
+                var limits = task.Scheduling.Limits.ToArray();
+                limits[at] = limits[at] with { Key = key };
+                task = task with { Scheduling = task.Scheduling with { Limits = limits } };
+                found++;
+            }
+        }
+
+        return found == 1 ? tasks : null;
+    }
+
+    // This gives null for labels that are wrong, and for forms that no node writes.
+    private static string[]? ReadLabels(ReadOnlySpan<byte> json)
+    {
+        if (json.Length > RunLabels.BytesMax) return null;
+        Span<char> buffer = stackalloc char[json.Length];
+        var labels = new List<string>(1);
+        var reader = new Utf8JsonReader(json);
+        reader.Read();
+        var previous = ReadOnlySpan<byte>.Empty;
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            if (reader.ValueIsEscaped || reader.ValueSpan.SequenceCompareTo(previous) <= 0) return null;
+            previous = reader.ValueSpan;
+            if (ReadLabel(ref reader, buffer) is not { } label) return null;
+            labels.Add(label);
+        }
+
+        labels.Sort(StringComparer.Ordinal);
+        return labels.Count is > 0 and <= RunLabels.CountMax ? [.. labels] : null;
+    }
+
+    private static string? ReadLabel(ref Utf8JsonReader reader, scoped Span<char> buffer)
+    {
+        try
+        {
+            var name = buffer[..reader.CopyString(buffer)];
+            if (!reader.Read() || reader.TokenType != JsonTokenType.String) return null;
+            var value = buffer.Slice(name.Length, reader.CopyString(buffer[name.Length..]));
+            return RunLabels.IsLabel(name, value) ? string.Concat(name, "=", value) : null;
+        }
+        catch (InvalidOperationException)
+        {
+            // The text is not valid Unicode.
+            return null;
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>The values of a definition's waits that are made of the input alone. It is thread-safe.</summary>
+internal sealed class WaitInputs(WorkflowDefinition definition)
+{
+    private readonly WaitValue[] _values = [.. ValuesIn(definition)];
+
+    /// <summary>Says which of the waits will fail with this input.</summary>
+    public IEnumerable<string> FaultsWith(ReadOnlyMemory<byte> input)
+    {
+        if (_values.Length == 0 || JsonDocumentReader.Read(input.Span).Root is not { } root) yield break;
+        foreach (var value in _values)
+        {
+            if (Fill(value, root) is { } filled && WaitTerms.FaultOf(value.Name, filled) is { } fault)
+                yield return $"Task '{value.Task}' will fail with this input. {fault}";
+        }
+    }
+
+    private static IEnumerable<WaitValue> ValuesIn(WorkflowDefinition definition) => definition.Tasks.SelectMany(static task =>
+        task.Flow.Body is { Group.Kind: not GroupKind.Run } body ? ValuesIn(body) : task.Tool == ControlTools.Wait ? ValuesIn(task) : []);
+
+    private static IEnumerable<WaitValue> ValuesIn(TaskDefinition wait) =>
+        from argument in wait.Arguments
+        let references = ValueTemplate.ReferencesIn(argument.Value).ToArray()
+        where references.Length > 0 && references.All(static one => one.IsInput)
+        select new WaitValue(wait.Id, argument.Key, references, ValueTemplate.Parse(ValueTemplate.TextOf(argument.Value), out _));
+
+    private static string? Fill(WaitValue value, DocumentNode input)
+    {
+        foreach (var reference in value.References)
+        {
+            if (At(input, reference)?.Kind is not (DocumentKind.Text or DocumentKind.Number or DocumentKind.Boolean)) return null;
+        }
+
+        return value.Template?.Fill(reference => At(input, reference)?.ToJsonNode());
+    }
+
+    private static DocumentNode? At(DocumentNode? input, ValueReference reference) =>
+        reference.Steps.Aggregate(input, static (node, step) => node is null ? null : ValueReference.Step(node, step));
+
+    private sealed record WaitValue(string Task, string Name, ValueReference[] References, ValueTemplate? Template);
+}
