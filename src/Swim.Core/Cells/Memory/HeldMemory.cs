@@ -50,6 +50,11 @@ internal sealed class HeldMemory
     // With the set of its buckets, and without its blocks.
     private const int OfHistoryFile = 1_200;
 
+    // These are what a definition has beside the one that it shares, without the characters of its labels and keys.
+    private const int OfVariant = 250;
+    private const int OfLabel = 32;
+    private const int OfKeyedTask = 330;
+
     private const int OfRow = 104;
     private const int OfLongPayload = 40;
 
@@ -84,14 +89,30 @@ internal sealed class HeldMemory
     /// <summary>One more workflow uses a definition. Those of one document share it, and it counts once.</summary>
     public void Use(WorkflowDefinition definition, ReadOnlySpan<byte> canonical)
     {
-        if (!_definitions.TryGetValue(definition, out var known)) Bytes += known.Bytes = JsonSize.InMemory(canonical);
+        if (definition.Shared is { } shared) Use(shared, canonical);
+        if (!_definitions.TryGetValue(definition, out var known))
+            Bytes += known.Bytes = definition.Shared is null ? JsonSize.InMemory(canonical) : OwnBytesOf(definition);
         _definitions[definition] = known with { Users = known.Users + 1 };
     }
 
     public void Release(WorkflowDefinition definition)
     {
+        if (definition.Shared is { } shared) Release(shared);
         _definitions.Remove(definition, out var known);
         if (known.Users > 1) _definitions[definition] = known with { Users = known.Users - 1 };
         else Bytes -= known.Bytes;
+    }
+
+    private static int OwnBytesOf(WorkflowDefinition variant)
+    {
+        var bytes = OfVariant + variant.Labels.Sum(static label => OfLabel + (sizeof(char) * label.Length));
+        for (var at = 0; at < variant.Tasks.Count; at++)
+        {
+            if (ReferenceEquals(variant.Tasks[at], variant.Shared!.Tasks[at])) continue;
+            var keysLength = variant.Tasks[at].Scheduling.Limits.Sum(static limit => limit.Key.Length);
+            bytes += OfKeyedTask + (sizeof(long) * variant.Tasks.Count) + (sizeof(char) * keysLength);
+        }
+
+        return bytes;
     }
 }
