@@ -18,6 +18,7 @@ internal sealed class Caller : IDisposable
     private readonly Backoff _backoff;
     private readonly ServerPool _pool;
     private readonly ILocalNodes? _local;
+    private Stub? _stub;
 
     public Caller(SwimClientOptions options, ILoggerFactory loggers, ILocalNodes? local = null)
     {
@@ -100,8 +101,22 @@ internal sealed class Caller : IDisposable
         SwimException? refusal = null;
         for (var round = 1; ; round++)
         {
-            var (answer, failure) = await RoundAsync(call, TimeOfOneTry(round, wait), budget, cancel).ConfigureAwait(false);
-            if (answer is not null) return answer;
+            SwimException? failure = null;
+            var first = _pool.Current;
+            for (var step = 0; step < _pool.Count && (step == 0 || budget.Left > TimeSpan.Zero); step++)
+            {
+                var server = (first + step) % _pool.Count;
+                try
+                {
+                    using var trying = Begin(call, server, budget.DeadlineWithin(TimeOfOneTry(round, wait)), cancel);
+                    return Answered(server, await trying.ResponseAsync.ConfigureAwait(false));
+                }
+                catch (RpcException latest)
+                {
+                    failure = MostTelling(failure, latest, server, cancel);
+                }
+            }
+
             if (failure!.Code is not (CallFailure.Timeout or CallFailure.Unreachable)) refusal = failure;
             else if (refusal is not null && failure.Code == CallFailure.Timeout) failure = CallFailure.After(refusal, failure);
             mayHaveArrived = failure.MayHaveArrived |= mayHaveArrived;
@@ -121,7 +136,8 @@ internal sealed class Caller : IDisposable
         var server = _pool.Current;
         try
         {
-            return await TryAsync(call, server, DateTime.UtcNow + _options.CallTimeout + wait, cancel).ConfigureAwait(false);
+            using var trying = Begin(call, server, DateTime.UtcNow + _options.CallTimeout + wait, cancel);
+            return Answered(server, await trying.ResponseAsync.ConfigureAwait(false));
         }
         catch (RpcException failure)
         {
@@ -166,44 +182,42 @@ internal sealed class Caller : IDisposable
 
     /// <summary>One page of <c>GetWorkflow</c>.</summary>
     public Task<Workflow> PageAsync(GetWorkflowRequest request, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel) =>
-        CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetWorkflowAsync(request, call), wait, cancel, timeout);
+        CallAsync((invoker, call) => WorkflowsOf(invoker).GetWorkflowAsync(request, call), wait, cancel, timeout);
+
+    /// <summary>Calls <c>SubmitWorkflow</c> within the trace of that span.</summary>
+    public Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, SubmissionSpan span, CancellationToken cancel)
+    {
+        var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, SwimClient.WaitMax.TotalMilliseconds));
+        return CallAsync((invoker, call) => WorkflowsOf(invoker).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel);
+    }
 
     private TimeSpan TimeOfOneTry(int round, TimeSpan wait) =>
         _pool.Count == 1 ? TimeSpan.MaxValue : (_options.ServerTimeout * Math.Pow(2, Math.Min(round - 1, 10))) + wait;
 
-    // An answer, or the most telling failure of servers that all failed; throws what any other server would refuse as well.
-    private async Task<(T? Answer, SwimException? Failure)> RoundAsync<T>(
-        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, TimeSpan most, CallBudget budget, CancellationToken cancel)
-        where T : class
+    // This throws what any other server would refuse as well.
+    private SwimException MostTelling(SwimException? earlier, RpcException failure, int server, CancellationToken cancel)
     {
-        SwimException? telling = null;
-        var first = _pool.Current;
-        for (var step = 0; step < _pool.Count && (step == 0 || budget.Left > TimeSpan.Zero); step++)
-        {
-            var server = (first + step) % _pool.Count;
-            try
-            {
-                return (await TryAsync(call, server, budget.DeadlineWithin(most), cancel).ConfigureAwait(false), null);
-            }
-            catch (RpcException failure)
-            {
-                var isOfThisServer = CallFailure.IsOfThisServer(failure);
-                var described = Described(failure, server, isOfThisServer ? _pool.Names : $"{_pool.AddressOf(server)}", cancel);
-                if (!isOfThisServer) throw described;
-                var mayHaveArrived = telling?.MayHaveArrived == true || CallFailure.MayHaveArrived(failure);
-                telling = CallFailure.MoreTelling(telling, described);
-                telling.MayHaveArrived = mayHaveArrived;
-            }
-        }
-
-        return (null, telling);
+        var isOfThisServer = CallFailure.IsOfThisServer(failure);
+        var described = Described(failure, server, isOfThisServer ? _pool.Names : $"{_pool.AddressOf(server)}", cancel);
+        if (!isOfThisServer) throw described;
+        var mayHaveArrived = earlier?.MayHaveArrived == true || CallFailure.MayHaveArrived(failure);
+        var telling = CallFailure.MoreTelling(earlier, described);
+        telling.MayHaveArrived = mayHaveArrived;
+        return telling;
     }
 
-    private async Task<T> TryAsync<T>(Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, int server, DateTime deadline, CancellationToken cancel)
+    private V1.Workflows.WorkflowsClient WorkflowsOf(CallInvoker invoker) =>
+        (_stub is { } last && last.Invoker == invoker ? last : _stub = new Stub(invoker, new(invoker))).Client;
+
+    private AsyncUnaryCall<T> Begin<T>(
+        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, int server, DateTime deadline, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        using var trying = call(_pool.InvokerOf(server), new CallOptions(deadline: deadline, cancellationToken: cancel));
-        var answer = await trying.ResponseAsync.ConfigureAwait(false);
+        return call(_pool.InvokerOf(server), new CallOptions(deadline: deadline, cancellationToken: cancel));
+    }
+
+    private T Answered<T>(int server, T answer)
+    {
         _pool.Prefer(server);
         return answer;
     }
@@ -224,4 +238,6 @@ internal sealed class Caller : IDisposable
         if (CallFailure.IsOfThisServer(failure)) ClientLog.ServerFailed(Log, _pool.AddressOf(server), described.Code, failure.Status.Detail);
         return described;
     }
+
+    private sealed record Stub(CallInvoker Invoker, V1.Workflows.WorkflowsClient Client);
 }

@@ -23,6 +23,10 @@ internal static class Lambdas
     public static Expression Unwrap(Expression part) =>
         part is UnaryExpression { NodeType: ExpressionType.Convert, Method: null } cast ? Unwrap(cast.Operand) : part;
 
+    /// <summary>Tells whether a part is a constant, a captured variable, or a member of one.</summary>
+    public static bool IsCaptured(Expression part) =>
+        part is ConstantExpression || (part is MemberExpression { Expression: { } owner } && IsCaptured(owner));
+
     public static bool Uses(Expression part, params IReadOnlyCollection<ParameterExpression> parameters)
     {
         var search = new Search(parameters);

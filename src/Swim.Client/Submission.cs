@@ -32,6 +32,9 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     /// <summary>True where its client has drawn the key: then the workflow is new, whichever try was the first to arrive.</summary>
     public bool HasDrawnKey { get; private init; }
 
+    /// <summary>True where the request was made for this submission, so that it needs no copy.</summary>
+    public bool OwnsRequest { get; init; }
+
     // Its request is its own already, and keeps a call ID that a node has offered for all later tries.
     private bool IsSealed { get; init; }
 
@@ -40,7 +43,8 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     {
         ArgumentNullException.ThrowIfNull(Request, "request");
         if (IsSealed) return this;
-        var (request, isDrawn) = (Request.Clone(), Request.IdempotencyKey.Length == 0);
+        var request = OwnsRequest ? Request : Request.Clone();
+        var isDrawn = request.IdempotencyKey.Length == 0;
         if (isDrawn && OlderNodes.HasKeyRule(request))
             throw new ArgumentException("IfKeyExists needs an IdempotencyKey. Set the key that it is about.");
         if (isDrawn) request.IdempotencyKey = surroundings.NewKeyIn(request.Namespace);
@@ -60,7 +64,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         {
             IsExisting = submitted.Existing && !HasDrawnKey,
             Acked = submitted.Acked,
-            Warnings = [.. Warnings, .. submitted.Warnings],
+            Warnings = submitted.Warnings.Count == 0 ? Warnings : [.. Warnings, .. submitted.Warnings],
         };
 
     /// <summary>Why a text cannot be a business key; null if it can, and for no key.</summary>
@@ -78,13 +82,16 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     }
 
     /// <summary>Stores the workflow, or gives the run that has its business key.</summary>
-    public async Task<WorkflowHandle> StartAsync(SwimClient client, CancellationToken cancel)
+    public Task<WorkflowHandle> StartAsync(SwimClient client, CancellationToken cancel) =>
+        HasBusinessKey ? StartOrFindAsync(client, cancel) : client.StartAsync(this, cancel);
+
+    private async Task<WorkflowHandle> StartOrFindAsync(SwimClient client, CancellationToken cancel)
     {
         try
         {
             return await client.StartAsync(this, cancel).ConfigureAwait(false);
         }
-        catch (SwimException taken) when (HasBusinessKey && taken.Code == "KEY_TAKEN" && HolderOf(taken) is { } holder)
+        catch (SwimException taken) when (taken.Code == "KEY_TAKEN" && HolderOf(taken) is { } holder)
         {
             // A run that is deleted has no name any more. Its tombstone is as durable as it was.
             var run = await HeadOfAsync(client, holder, cancel).ConfigureAwait(false);

@@ -16,7 +16,7 @@ internal sealed class SubmissionSpan : IDisposable
     public SubmissionSpan(string? name, TraceHeaders earlier)
     {
         var parent = ActivityContext.TryParse(earlier.Parent, earlier.State, isRemote: true, out var context) ? context : default;
-        _span = Source.StartActivity(name is null ? "submit" : $"submit {name}", ActivityKind.Producer, parent);
+        if (Source.HasListeners()) _span = Source.StartActivity(name is null ? "submit" : $"submit {name}", ActivityKind.Producer, parent);
         _headers = _span is null && parent != default ? earlier : TraceHeaders.Current;
     }
 

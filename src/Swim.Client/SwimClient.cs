@@ -95,11 +95,11 @@ public sealed partial class SwimClient : IDisposable
     private async Task<SubmitWorkflowResponse> SendAsync(Submission submission, CancellationToken cancel)
     {
         var request = submission.Request;
-        var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, WaitMax.TotalMilliseconds));
         using var span = new SubmissionSpan(submission.Name, submission.Trace);
         try
         {
-            var submitted = await CallIds.SendInOrderAsync(SendOnceAsync, AcceptCallId).ConfigureAwait(false);
+            var sent = request.CallId.Length == 0 ? _caller.SubmitAsync(request, span, cancel) : SendInOrderAsync(request, span, cancel);
+            var submitted = await sent.ConfigureAwait(false);
             span.Succeeded(submitted.WorkflowId);
             submitted.Existing &= !submission.HasDrawnKey;
             return submitted;
@@ -110,10 +110,11 @@ public sealed partial class SwimClient : IDisposable
             if (OlderNodes.ExplainFormat(failure, request.Format) is { } tooOld) throw tooOld;
             throw;
         }
+    }
 
-        Task<SubmitWorkflowResponse> SendOnceAsync() =>
-            _caller.CallAsync(
-                (to, call) => new V1.Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel);
+    private Task<SubmitWorkflowResponse> SendInOrderAsync(SubmitWorkflowRequest request, SubmissionSpan span, CancellationToken cancel)
+    {
+        return CallIds.SendInOrderAsync(() => _caller.SubmitAsync(request, span, cancel), AcceptCallId);
 
         void AcceptCallId(string offered)
         {

@@ -29,7 +29,11 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     public Submission Apply(Submission submission, HandlerLookup handlers, IServiceProvider? scope = null)
     {
         var request = submission.Request;
-        if (MayHaveHeaders(submission.Headers))
+        if (_callbacks.Count == 0 && Attempt is not { Headers.Count: > 0 })
+        {
+            if (submission.Headers is { } given) HeaderRules.AddChecked(request.Headers, given!, submission.Name ?? "");
+        }
+        else
         {
             var job = new EnqueuedJob
             {
@@ -61,9 +65,6 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     }
 
     private static string NameOf(string @namespace) => @namespace.Length > 0 ? @namespace : DeclaredSchedules.DefaultNamespace;
-
-    private bool MayHaveHeaders(IReadOnlyDictionary<string, string>? given) =>
-        given?.Count > 0 || _callbacks.Count > 0 || Attempt?.Headers.Count > 0;
 
     // If a job that the failure handler enqueues were reported too, one failure could lead to reports without end.
     private string FailureHandlerFor(string? name, HandlerLookup handlers) =>

@@ -17,13 +17,27 @@ internal static class HeaderRules
     /// <exception cref="ArgumentException">A name is not valid, or the headers are too many or too large.</exception>
     public static Dictionary<string, string> Checked(EnqueuedJob job)
     {
-        var headers = job.Headers.Where(static one => one.Value is not null).ToDictionary(static one => one.Key, static one => one.Value!);
-        if (headers.Keys.FirstOrDefault(static name => name.Length is 0 or > NameLengthMax || name.Any(char.IsControl)) is { } wrong)
-            throw new ArgumentException($"The header '{wrong}' of {job.Name} needs a name of 1 to {NameLengthMax} characters in one line.");
-        var bytes = headers.Sum(BytesOf);
-        if (headers.Count <= CountMax && bytes <= BytesMax) return headers;
+        var headers = new Dictionary<string, string>();
+        AddChecked(headers, job.Headers, job.Name);
+        return headers;
+    }
+
+    /// <summary>Does the same, and puts them into an empty map.</summary>
+    public static void AddChecked(IDictionary<string, string> headers, IEnumerable<KeyValuePair<string, string?>> given, string job)
+    {
+        var bytes = 0L;
+        foreach (var (name, value) in given)
+        {
+            if (value is null) continue;
+            if (name.Length is 0 or > NameLengthMax || name.Any(char.IsControl))
+                throw new ArgumentException($"The header '{name}' of {job} needs a name of 1 to {NameLengthMax} characters in one line.");
+            headers[name] = value;
+            bytes += BytesOf(new(name, value));
+        }
+
+        if (headers.Count <= CountMax && bytes <= BytesMax) return;
         throw new ArgumentException(
-            $"{job.Name} has {headers.Count} header(s) of {bytes} bytes, the largest being '{headers.MaxBy(BytesOf).Key}'. The limit is "
+            $"{job} has {headers.Count} header(s) of {bytes} bytes, the largest being '{headers.MaxBy(BytesOf).Key}'. The limit is "
             + $"{CountMax} headers of {BytesMax} bytes together, including inherited ones. Pass large values as arguments.");
     }
 

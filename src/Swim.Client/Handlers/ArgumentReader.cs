@@ -19,13 +19,23 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     /// <exception cref="TaskFailedException">The arguments do not fit.</exception>
     public object?[] Read(IgnoredArguments ignored)
     {
+        if (handler.Inputs.All.Count == 0 && task.ArgumentsJson is "" or "{}") return [];
         using var document = JsonDocument.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
         var arguments = document.RootElement;
         var record = handler.Inputs.RecordFor(json.Options);
         if (record is not null && arguments.GetPropertyCount() == 1 && arguments.TryGetProperty(HandlerInputs.WholeValue, out var whole))
             return [Read(handler.Inputs.All[0], whole)];
         ignored.WarnOf(handler, arguments);
-        return record is null ? [.. handler.Inputs.All.Select(parameter => ReadByName(parameter, arguments))] : [ReadRecord(record)];
+        if (record is not null) return [ReadRecord(record)];
+        var names = handler.Inputs.NamesIn(json.Options).Plain;
+        var values = new object?[names.Length];
+        for (var at = 0; at < values.Length; at++)
+        {
+            var parameter = handler.Inputs.All[at];
+            values[at] = arguments.TryGetProperty(names[at], out var exact) ? Read(parameter, exact) : ReadByName(parameter, arguments);
+        }
+
+        return values;
     }
 
     private static string NameOf(Type type) => TypeNames.Of(Nullable.GetUnderlyingType(type) ?? type);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -28,30 +29,39 @@ internal sealed class AttemptRunner(
 
     private bool IsApplicationStopping => application?.ApplicationStopping.IsCancellationRequested == true;
 
-    public Task<WorkerMessage> RunAsync(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop) =>
-        telemetry.MeasureAsync(task, async span =>
+    public async Task<WorkerMessage> RunAsync(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        using var span = telemetry.Begin(task);
+        var end = await RunInSpanAsync(task, node, outbox, span, stop).ConfigureAwait(false);
+        telemetry.End(task, span, begun, end);
+        return end;
+    }
+
+    private async ValueTask<WorkerMessage> RunInSpanAsync(
+        Assignment task, string node, AttemptOutbox outbox, Activity? span, CancellationToken stop)
+    {
+        logs.Current.Value = outbox;
+        using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
+        try
         {
-            logs.Current.Value = outbox;
-            using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
-            try
-            {
-                if (workflows.Takes(task)) return await workflows.DecideAsync(task, outbox.ReadJournalAsync, stop).ConfigureAwait(false);
-                var end = await CallAsync(task, outbox, stop).ConfigureAwait(false);
-                if (stop.IsCancellationRequested && IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
-                return end;
-            }
-            catch (TaskSnoozedException snooze)
-            {
-                return EndOf(snooze);
-            }
-            catch (Exception fault)
-            {
-                // Whatever a handler throws is the end of its attempt, never of the worker.
-                var end = EndOf(task, fault, stop.IsCancellationRequested);
-                if (end.Failure is not null) span?.AddException(fault);
-                return end;
-            }
-        });
+            if (workflows.Takes(task)) return await workflows.DecideAsync(task, outbox.ReadJournalAsync, stop).ConfigureAwait(false);
+            var end = await CallAsync(task, outbox, stop).ConfigureAwait(false);
+            if (stop.IsCancellationRequested && IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
+            return end;
+        }
+        catch (TaskSnoozedException snooze)
+        {
+            return EndOf(snooze);
+        }
+        catch (Exception fault)
+        {
+            // Whatever a handler throws is the end of its attempt, never of the worker.
+            var end = EndOf(task, fault, stop.IsCancellationRequested);
+            if (end.Failure is not null) span?.AddException(fault);
+            return end;
+        }
+    }
 
     private static TaskFailedException Permanent(string code, string message, Exception? cause = null) =>
         new(code, message, cause) { Retryable = false };
@@ -96,7 +106,7 @@ internal sealed class AttemptRunner(
         return new WorkerMessage { Failure = failure };
     }
 
-    private async Task<WorkerMessage> EndOfAsync(Assignment task, ITaskResult result, CancellationToken stop)
+    private async ValueTask<WorkerMessage> EndOfAsync(Assignment task, ITaskResult result, CancellationToken stop)
     {
         var (value, type) = result.Content;
         var json = type == typeof(void) ? "" : await WriteAsync(task, value, type, stop).ConfigureAwait(false);
@@ -120,7 +130,7 @@ internal sealed class AttemptRunner(
         }
     }
 
-    private async Task<WorkerMessage> CallAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)
+    private async ValueTask<WorkerMessage> CallAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         var scope = scopes.CreateAsyncScope();
@@ -136,12 +146,14 @@ internal sealed class AttemptRunner(
         }
     }
 
-    private Task<WorkerMessage> CallFromAsync(int layer, Assignment task, TaskContext context) => layer < handlers.Middleware.Count
-        ? handlers.Middleware[layer].RunAsync(context, () => CallFromAsync(layer + 1, task, context))
-        : CallHandlerAsync(task, context);
+    private ValueTask<WorkerMessage> CallFromAsync(int layer, Assignment task, TaskContext context) =>
+        layer < handlers.Middleware.Count ? new(CallMiddlewareAsync(layer, task, context)) : CallHandlerAsync(task, context);
+
+    private Task<WorkerMessage> CallMiddlewareAsync(int layer, Assignment task, TaskContext context) =>
+        handlers.Middleware[layer].RunAsync(context, () => CallFromAsync(layer + 1, task, context).AsTask());
 
     // The result is written inside the middleware, because the body of an iterator or a query runs only then.
-    private async Task<WorkerMessage> CallHandlerAsync(Assignment task, TaskContext context)
+    private async ValueTask<WorkerMessage> CallHandlerAsync(Assignment task, TaskContext context)
     {
         var handler = handlers[task.Tool];
         var inputs = new ArgumentReader(handler, task, _json).Read(_ignored);
@@ -183,9 +195,10 @@ internal sealed class AttemptRunner(
         Outbox = outbox,
     };
 
-    private async Task<string> WriteAsync(Assignment task, object? output, Type type, CancellationToken stop)
+    private async ValueTask<string> WriteAsync(Assignment task, object? output, Type type, CancellationToken stop)
     {
         if (output is null) return "null";
+        if (_json.IsSmallScalar(output, type)) return _json.Write(output, type);
         using var json = new ResultBuffer(OutputBytesMax);
         var trail = WriteTrail.Begin();
         try

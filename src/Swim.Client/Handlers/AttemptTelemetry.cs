@@ -24,21 +24,27 @@ internal sealed class AttemptTelemetry : IDisposable
         _running = meter.CreateUpDownCounter<long>("swim.handler.running", "{attempt}", "Attempts that run.");
     }
 
-    /// <summary>Runs an attempt in a span that continues the submitter's trace.</summary>
-    public async Task<WorkerMessage> MeasureAsync(Assignment task, Func<Activity?, Task<WorkerMessage>> run)
+    /// <summary>Counts an attempt as running, and starts a span that continues the submitter's trace.</summary>
+    public Activity? Begin(Assignment task)
     {
-        var (tool, begun) = (KeyValuePair.Create<string, object?>("swim.tool", task.Tool), Stopwatch.GetTimestamp());
-        using var span = StartSpan(task);
-        _running.Add(1, tool);
-        var end = await run(span).ConfigureAwait(false);
+        var span = StartSpan(task);
+        _running.Add(1, ToolOf(task));
+        return span;
+    }
+
+    /// <summary>Records how the attempt has ended. <paramref name="begun"/> is a timestamp of <see cref="Stopwatch"/>.</summary>
+    public void End(Assignment task, Activity? span, long begun, WorkerMessage end)
+    {
+        var tool = ToolOf(task);
         _running.Add(-1, tool);
         _duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tool, new("swim.outcome", OutcomeOf(end)));
         if (end.Failure is { Snooze: false } failure)
             span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
-        return end;
     }
 
     public void Dispose() => _source.Dispose();
+
+    private static KeyValuePair<string, object?> ToolOf(Assignment task) => new("swim.tool", task.Tool);
 
     private static string OutcomeOf(WorkerMessage end) => end switch
     {

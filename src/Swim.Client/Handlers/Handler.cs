@@ -58,10 +58,10 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     }
 
     /// <summary>Calls it with a value for each input, and gives its output.</summary>
-    public async Task<object?> CallAsync(object?[] inputs, TaskContext context)
+    public async ValueTask<object?> CallAsync(object?[] inputs, TaskContext context)
     {
         // One that blocks would take a thread of the pool, which heartbeats need.
-        if (!IsAwaited) return await OnOwnThreadAsync(() => Invoke(inputs, context)).ConfigureAwait(false);
+        if (!IsAwaited) return await OnOwnThreadAsync(inputs, context).ConfigureAwait(false);
         var running = AsTask(Invoke(inputs, context));
         await running.ConfigureAwait(false);
         return ResultOf(running);
@@ -78,14 +78,14 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
         return _result.GetValue(ended);
     }
 
-    private static Task<object?> OnOwnThreadAsync(Func<object?> call) =>
-        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
     private static bool IsOf(Type type, Type plain, Type generic) =>
         type.IsGenericType ? type.GetGenericTypeDefinition() == generic : type == plain;
 
     private static bool IsSameSignature(ParameterInfo[] one, ParameterInfo[] other) =>
         one.Select(static parameter => parameter.ParameterType).SequenceEqual(other.Select(static parameter => parameter.ParameterType));
+
+    private Task<object?> OnOwnThreadAsync(object?[] inputs, TaskContext context) =>
+        HandlerThreads.Shared.RunAsync(() => Invoke(inputs, context));
 
     private Task AsTask(object? returned) => (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
 
@@ -95,8 +95,13 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private object? Invoke(object? instance, object?[] inputs, TaskContext? context, CancellationToken cancel)
     {
         var next = 0;
-        var arguments = Array.ConvertAll(
-            _parameters, type => type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? cancel : inputs[next++]);
+        var arguments = new object?[_parameters.Length];
+        for (var at = 0; at < arguments.Length; at++)
+        {
+            var type = _parameters[at];
+            arguments[at] = type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? cancel : inputs[next++];
+        }
+
         return method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 }

@@ -18,6 +18,8 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     /// <summary>The only argument where the single record comes whole, because its members cannot be the arguments.</summary>
     public const string WholeValue = "swim-value";
 
+    private ArgumentNames? _names;
+
     /// <summary>Other declarations of the method, whose names for the parameters a caller may have used.</summary>
     public IReadOnlyList<MethodInfo> Contracts { get; init; } = [];
 
@@ -39,6 +41,15 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
 
     /// <summary>The type of the single record; null where the arguments go by name.</summary>
     public Type? RecordFor(JsonSerializerOptions json) => All is [{ ParameterType: var type }] && !IsValue(type, json) ? type : null;
+
+    /// <summary>Returns the names of all arguments. Those for the latest options are kept.</summary>
+    public ArgumentNames NamesIn(JsonSerializerOptions json)
+    {
+        if (_names is { } known && known.Json == json) return known;
+        var names = new string[All.Count];
+        for (var at = 0; at < names.Length; at++) names[at] = NameOf(All[at], json);
+        return _names = new ArgumentNames(json, names);
+    }
 
     public bool HasNamesOf(HandlerInputs other) =>
         All.Select(static one => one.Name).SequenceEqual(other.All.Select(static one => one.Name), StringComparer.OrdinalIgnoreCase);

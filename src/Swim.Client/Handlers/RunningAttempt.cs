@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Logging;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -6,9 +7,10 @@ namespace Swim.Client.Handlers;
 
 /// <summary>An attempt of this worker, and the means to stop it.</summary>
 /// <param name="outbox">What it has to say.</param>
-/// <param name="onCallbackFault">Is told what a callback of the handler's token throws.</param>
+/// <param name="tool">The name of its handler.</param>
+/// <param name="log">Is told what a callback of the handler's token throws.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A stop may come while the attempt ends, so the sources are never disposed.")]
-internal sealed class RunningAttempt(AttemptOutbox outbox, Action<Exception> onCallbackFault)
+internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger log)
 {
     private readonly CancellationTokenSource _stop = new();
 
@@ -60,7 +62,7 @@ internal sealed class RunningAttempt(AttemptOutbox outbox, Action<Exception> onC
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            onCallbackFault(fault);
+            WorkerLog.CallbackFailed(log, tool, fault);
         }
     }
 }

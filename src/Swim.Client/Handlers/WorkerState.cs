@@ -20,6 +20,7 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
     private volatile WorkerPing? _ping;
     private volatile TaskCompletionSource _accepted = new();
     private volatile bool _isDraining;
+    private Action<AttemptOutbox>? _wake;
 
     public WorkerState(HandlerTable handlers, AttemptRunner runner, DeclaredSchedules schedules, ILoggerFactory loggers)
         : this((id, tokens) => schedules.AddTo(handlers.Hello(id, tokens)), runner.RunAsync, loggers.CreateLogger("Swim.Worker"))
@@ -98,24 +99,30 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
 
     private void Start(string token, Assignment task)
     {
-        var outbox = new AttemptOutbox(token, ready => _toSend?.TryWrite(ready.Take));
-        var attempt = new RunningAttempt(outbox, fault => WorkerLog.CallbackFailed(Log, task.Tool, fault));
+        var outbox = new AttemptOutbox(token, _wake ??= ready => _toSend?.TryWrite(ready.Take));
+        var attempt = new RunningAttempt(outbox, task.Tool, Log);
         if (!_attempts.TryAdd(token, attempt)) return;
         if (task.LeaseUntilUnixMs > 0) attempt.StopAt(task.LeaseUntilUnixMs);
-        var node = _ping?.Node ?? "";
         ThreadReserve.Enter();
-        _ = Task.Run(() => runAsync(task, node, attempt.Outbox, attempt.Stopping))
-            .ContinueWith(run => End(attempt, run), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        _ = RunAsync(attempt, task, _ping?.Node ?? "");
     }
 
-    private static void End(RunningAttempt attempt, Task<WorkerMessage> run)
+    private async Task RunAsync(RunningAttempt attempt, Assignment task, string node)
     {
-        ThreadReserve.Leave();
-        attempt.End(EndOf(run));
-    }
+        // A handler must not run on the thread that reads the connection.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        WorkerMessage end;
+        try
+        {
+            end = await runAsync(task, node, attempt.Outbox, attempt.Stopping).ConfigureAwait(false);
+        }
+        catch (Exception fault)
+        {
+            // The runner fails only where a logger or a listener of the application throws.
+            end = new WorkerMessage { Failure = new() { Code = "TOOL_CRASHED", Message = AttemptOutbox.Cut(fault.Message) } };
+        }
 
-    // The runner fails only where a logger or a listener of the application throws.
-    private static WorkerMessage EndOf(Task<WorkerMessage> run) => run.IsCompletedSuccessfully
-        ? run.Result
-        : new WorkerMessage { Failure = new() { Code = "TOOL_CRASHED", Message = AttemptOutbox.Cut(run.Exception?.Message ?? "") } };
+        ThreadReserve.Leave();
+        attempt.End(end);
+    }
 }

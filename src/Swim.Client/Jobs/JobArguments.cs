@@ -12,16 +12,34 @@ namespace Swim.Client.Jobs;
 /// <summary>
 /// The values of a job are its input, and its document only refers to them. So no text of a customer is ever read as a reference.
 /// </summary>
-/// <param name="InputJson">An object with a member for each argument.</param>
-/// <param name="References">The arguments of the task.</param>
-internal sealed record JobArguments(string InputJson, JsonObject References)
+/// <param name="inputJson">An object with a member for each argument.</param>
+/// <param name="members">The names of the task's arguments.</param>
+internal sealed class JobArguments(string inputJson, IReadOnlyList<string> members)
 {
     // What a node gives to one task.
     private const int BytesMax = 2 << 20;
 
+    private const int FormLengthMax = 1_024;
+
     private const string TickTime = "$RUN.scheduled_time";
 
     private static readonly string Tick = Spelling.Embed(TickTime);
+
+    private static readonly string[] OnlyWhole = [HandlerInputs.WholeValue];
+
+    public string InputJson => inputJson;
+
+    /// <summary>Gets the arguments of the task.</summary>
+    public JsonObject References
+    {
+        get => field ??= ReferencesOf(members);
+        private init;
+    }
+
+    /// <summary>
+    /// Gets a text that is equal for two calls of a handler only if their <see cref="References"/> are. It is null for rare forms.
+    /// </summary>
+    public string? Form { get; private init; }
 
     /// <summary>The argument that holds each input of the handler. Null where the members of a record are the arguments.</summary>
     private IReadOnlyList<string>? Names { get; init; }
@@ -30,7 +48,7 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
     /// <exception cref="ArgumentException">A value cannot be passed as JSON, or all are too large; the message says which.</exception>
     public static JobArguments Of(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json, string? reserved)
     {
-        var arguments = call.Inputs.All is [var only] && Guard(call, only, () => call.Inputs.RecordFor(json.Options)) != null
+        var arguments = call.Inputs.All is [var only] && TakesRecord(call, only, json)
             ? OfRecord(call, values[0], json, reserved)
             : ByName(call, values, json);
         // A node would store the job, and fail it only when it is due.
@@ -56,8 +74,8 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
     /// <summary>The input with a further member, which is no argument. Its name must need no escaping.</summary>
     public string InputWith(string name, JsonNode value)
     {
-        var members = InputJson.Trim()[1..^1].Trim();
-        return $"{{{members}{(members.Length > 0 ? "," : "")}\"{name}\":{value.ToJsonString()}}}";
+        var written = InputJson.AsSpan().Trim()[1..^1].Trim();
+        return $"{{{written}{(written.Length > 0 ? "," : "")}\"{name}\":{value.ToJsonString()}}}";
     }
 
     private static bool IsPlain(string name) => name.Length > 0 && name.All(char.IsAsciiLetter);
@@ -82,35 +100,65 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         return bytes;
     }
 
+    private static JsonObject ReferencesOf(IReadOnlyList<string> names)
+    {
+        var references = new JsonObject();
+        foreach (var name in names) references[name] = ReferenceTo(name);
+        return references;
+    }
+
     private static JobArguments ByName(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json)
     {
-        var (members, references) = (new List<string>(), new JsonObject());
-        foreach (var (parameter, value) in call.Inputs.All.Zip(values))
+        var names = call.Inputs.NamesIn(json.Options);
+        var input = new StringBuilder("{");
+        var hasTick = false;
+        for (var at = 0; at < values.Count; at++)
         {
-            var name = HandlerInputs.NameOf(parameter, json.Options);
-            references[name] = value == JobCall.Tick ? Tick : ReferenceTo(name);
-            if (value != JobCall.Tick) members.Add($"\"{JsonEncodedText.Encode(name)}\":{Write(call, parameter, value, json)}");
+            hasTick |= values[at] == JobCall.Tick;
+            if (values[at] == JobCall.Tick) continue;
+            if (input.Length > 1) input.Append(',');
+            input.Append(names.Prefixes[at]).Append(Write(call, call.Inputs.All[at], values[at], json));
         }
 
-        return new JobArguments($"{{{string.Join(',', members)}}}", references)
+        var arguments = new JobArguments(input.Append('}').ToString(), names.Plain) { Names = names.Plain, Form = hasTick ? null : "" };
+        for (var at = 0; at < values.Count; at++)
         {
-            Names = [.. call.Inputs.All.Select(parameter => HandlerInputs.NameOf(parameter, json.Options))],
-        };
+            if (values[at] == JobCall.Tick) arguments.References[names.Plain[at]] = Tick;
+        }
+
+        return arguments;
     }
 
     private static JobArguments OfRecord(HandlerBinding call, object? value, ValueJson json, string? reserved)
     {
         const string Whole = HandlerInputs.WholeValue;
-        if (value == JobCall.Tick) return new JobArguments("{}", new JsonObject { [Whole] = Tick }) { Names = [Whole] };
+        if (value == JobCall.Tick) return OfWhole("{}", Tick);
         var input = Write(call, call.Inputs.All[0], value, json);
         return RecordMembers.Of(input, reserved) is { } names
-            ? new JobArguments(input, new JsonObject(names.Select(static name => KeyValuePair.Create(name, (JsonNode?)ReferenceTo(name)))))
-            : new JobArguments($"{{\"{Whole}\":{input}}}", new JsonObject { [Whole] = $"$INPUT.{Whole}" }) { Names = [Whole] };
+            ? new JobArguments(input, names) { Form = FormOf(names) }
+            : OfWhole($"{{\"{Whole}\":{input}}}", $"$INPUT.{Whole}");
     }
+
+    private static JobArguments OfWhole(string input, string reference) =>
+        new(input, OnlyWhole) { Names = OnlyWhole, References = new JsonObject { [HandlerInputs.WholeValue] = reference } };
+
+    // A name with the separator in it would make the text ambiguous.
+    private static string? FormOf(List<string> names) =>
+        string.Join(",", names) is { Length: <= FormLengthMax } form && form.AsSpan().Count(',') == names.Count - 1 ? form : null;
 
     private static string Write(HandlerBinding call, ParameterInfo parameter, object? value, ValueJson json)
     {
-        var written = Guard(call, parameter, () => json.Write(value, parameter.ParameterType));
+        string written;
+        try
+        {
+            written = json.Write(value, parameter.ParameterType);
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Getters may throw anything.
+            throw Unwritable(call, parameter, fault);
+        }
+
         if (json.WhyUnreadable(written, parameter.ParameterType) is not { } why) return written;
         var message = $"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {why}";
         if (call.IsLocal) throw new ArgumentException(message, nameof(call));
@@ -119,18 +167,19 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         return written;
     }
 
-    private static T Guard<T>(HandlerBinding call, ParameterInfo parameter, Func<T> use)
+    private static bool TakesRecord(HandlerBinding call, ParameterInfo only, ValueJson json)
     {
         try
         {
-            return use();
+            return call.Inputs.RecordFor(json.Options) is not null;
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // Getters may throw anything.
-            throw new ArgumentException(
-                $"The argument '{parameter.Name}' of {call.Task.Name} cannot be written as JSON. Pass an ID or a record of plain values, "
-                + $"and load the rest in the handler. {fault.Message}", nameof(call), fault);
+            throw Unwritable(call, only, fault);
         }
     }
+
+    private static ArgumentException Unwritable(HandlerBinding call, ParameterInfo parameter, Exception fault) => new(
+        $"The argument '{parameter.Name}' of {call.Task.Name} cannot be written as JSON. Pass an ID or a record of plain values, "
+        + $"and load the rest in the handler. {fault.Message}", nameof(call), fault);
 }

@@ -20,10 +20,23 @@ internal sealed record JobCall(HandlerCall Target, IReadOnlyList<object?> Values
         if (call.Body is not MethodCallExpression body || !IsOn(body.Object, handlers))
             throw Unusable(call, $"must be one call of a method of {handlers.Type.Name}, such as '{handlers} => {handlers}.Send(7)'");
         var target = HandlerCall.Of(body);
-        var arguments = target.Inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
-        if (arguments.Find(argument => Lambdas.Uses(argument, handlers)) is { } late)
-            throw Unusable(call, $"cannot use '{handlers}' in '{late}': arguments are evaluated now, and the handler is made later");
-        var values = arguments.ConvertAll(argument => Lambdas.Evaluate(rewrite?.Invoke(argument) ?? argument));
+        var inputs = target.Inputs.All;
+        // The property Arguments would allocate a list.
+        IArgumentProvider arguments = body;
+        for (var at = 0; at < inputs.Count; at++)
+        {
+            var argument = arguments.GetArgument(inputs[at].Position);
+            if (Lambdas.IsCaptured(argument) || !Lambdas.Uses(argument, handlers)) continue;
+            throw Unusable(call, $"cannot use '{handlers}' in '{argument}': arguments are evaluated now, and the handler is made later");
+        }
+
+        var values = new object?[inputs.Count];
+        for (var at = 0; at < values.Length; at++)
+        {
+            var argument = arguments.GetArgument(inputs[at].Position);
+            values[at] = Lambdas.Evaluate(rewrite?.Invoke(argument) ?? argument);
+        }
+
         return new JobCall(target, values);
     }
 

@@ -1,4 +1,6 @@
+using System.Collections.ObjectModel;
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers;
@@ -20,6 +22,7 @@ internal static class JobDocument
     public const int ScheduledAttempts = 8;
 
     private const string WaitId = "delay";
+    private const string KeyMark = "swim-key";
 
     // The time is a member of the input, so that a node reads and keeps one document for all delayed jobs of a handler.
     private const string Due = "swim-due";
@@ -38,23 +41,23 @@ internal static class JobDocument
         if ((isWorkflow ? FaultInRun(options) : FaultIn(options)) is { } fault) throw new ArgumentException(fault, nameof(options));
         var wait = WaitOf(options);
         var arguments = JobArguments.Of(handler, call.Values, json, wait is null ? null : Due);
-        var task = new JsonObject { ["id"] = TaskId, ["tool"] = handler.Task.Name, ["arguments"] = arguments.References };
-        if (isWorkflow) task["replay"] = true;
-        else AddAttempts(task, options, handler.Task, usualAttempts);
-        task.With("priority", Spelling.Of(options.Priority))
-            .With("concurrency", ConcurrencyOf(options, LimitOf(handler, arguments, json)));
-        var tasks = wait is { Field: var field } ? Delayed(task, field) : [task];
-        var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" }
-            .With("timeout", isWorkflow && options.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
+        var shape = new JobShape(json.Options, arguments.Form, wait?.Field, usualAttempts)
+        {
+            Retry = (options.Attempts, options.Backoff, options.MaxBackoff),
+            Timeout = options.Timeout,
+            Priority = options.Priority,
+            IsKeyNumeric = options.ConcurrencyKey?.All(char.IsAsciiDigit),
+        };
+        var template = handler.Templates.Find(shape) ?? handler.Templates.Keep(shape, TemplateOf(handler, arguments, shape));
         var request = new V1.SubmitWorkflowRequest
         {
-            Document = Spelling.TextOf(document),
+            Document = options.ConcurrencyKey is { } key ? WithKey(template, key) : template,
             Format = "json",
             InputJson = wait is { Value: var due } ? arguments.InputWith(Due, due) : arguments.InputJson,
             Namespace = options.Namespace,
             IdempotencyKey = options.Key ?? "",
-            Labels = { options.Labels?.ToDictionary() ?? [] },
         };
+        foreach (var (name, value) in options.Labels ?? ReadOnlyDictionary<string, string>.Empty) request.Labels.Add(name, value);
         JobRelations.AddTo(request, options, handler.Task.Aliases);
         return new Submission(request)
         {
@@ -62,6 +65,7 @@ internal static class JobDocument
             Aliases = handler.Task.Aliases,
             HasBusinessKey = options is { Key: not null, IfKeyExists: KeyRule.Once },
             Headers = options.Headers,
+            OwnsRequest = true,
         };
     }
 
@@ -70,17 +74,43 @@ internal static class JobDocument
         .With("retry", RetryOf(options, options.Attempts ?? (handler.HasAttempts ? null : usualAttempts)))
         .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(handler) ? null : UsualTimeout)));
 
+    // This is not given the options, so that the text cannot depend on one that the shape lacks.
+    private static string TemplateOf(HandlerBinding handler, JobArguments arguments, JobShape shape)
+    {
+        var (attempts, backoff, maxBackoff) = shape.Retry;
+        var settings = new JobOptions { Attempts = attempts, Backoff = backoff, MaxBackoff = maxBackoff, Timeout = shape.Timeout };
+        var task = new JsonObject { ["id"] = TaskId, ["tool"] = handler.Task.Name, ["arguments"] = arguments.References };
+        if (handler.Task.IsWorkflow) task["replay"] = true;
+        else AddAttempts(task, settings, handler.Task, shape.UsualAttempts);
+        task.With("priority", Spelling.Of(shape.Priority))
+            .With("concurrency", ConcurrencyOf(shape, LimitOf(handler, arguments, shape.Json)));
+        var tasks = shape.WaitField is { } field ? Delayed(task, field) : [task];
+        var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" }
+            .With("timeout", handler.Task.IsWorkflow && shape.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
+        return Spelling.TextOf(document);
+    }
+
+    // No text of the application comes after the key.
+    private static string WithKey(string template, string key)
+    {
+        var at = template.LastIndexOf(KeyMark, StringComparison.Ordinal);
+        return string.Concat(template.AsSpan(0, at), Spelling.Escape(Spelling.AsText(key)), template.AsSpan(at + KeyMark.Length));
+    }
+
     private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);
 
-    private static JsonObject? LimitOf(HandlerBinding handler, JobArguments arguments, ValueJson json) =>
-        HandlerLimit.Of(handler.Task, handler.Inputs, json.Options) is { } limit
+    private static JsonObject? LimitOf(HandlerBinding handler, JobArguments arguments, JsonSerializerOptions json) =>
+        HandlerLimit.Of(handler.Task, handler.Inputs, json) is { } limit
             ? limit.Write(input => arguments.ValueOf(input, isWhole: limit.Member is null, Due))
             : null;
 
-    private static JsonNode? ConcurrencyOf(JobOptions options, JsonObject? ofHandler)
+    private static JsonNode? ConcurrencyOf(JobShape shape, JsonObject? ofHandler)
     {
-        if (options.ConcurrencyKey is not { } key) return ofHandler;
-        return ofHandler is null ? Spelling.AsText(key) : new JsonArray(ofHandler, new JsonObject { ["key"] = Spelling.AsText(key) });
+        if (shape.IsKeyNumeric is not { } isNumeric) return ofHandler;
+        var own = new JsonObject { ["key"] = KeyMark };
+        if (ofHandler is not null) return new JsonArray(ofHandler, own);
+        // A node refuses bare digits, since they could be meant as the limit.
+        return isNumeric ? own : KeyMark;
     }
 
     // A default gives way to the wait that is set.

@@ -54,4 +54,6 @@ public sealed record JobOptions
 
     /// <summary>Where it lives; empty: the default namespace.</summary>
     public string Namespace { get; init; } = "";
+
+    internal static JobOptions Default { get; } = new();
 }

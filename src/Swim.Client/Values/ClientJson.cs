@@ -19,7 +19,7 @@ internal sealed class ClientJson(JsonSerializerOptions? chosen, ILogger log)
     public JsonSerializerOptions? OfOwnHandlers { get; init; }
 
     /// <summary>For values that go to handlers, or come from them.</summary>
-    public ValueJson ForHandlers => With(OfOwnHandlers ?? Chosen ?? Flows.FlowOptions.Default.Json);
+    public ValueJson ForHandlers => field ??= With(OfOwnHandlers ?? Chosen ?? Flows.FlowOptions.Default.Json);
 
     public ValueJson With(JsonSerializerOptions options) => _byOptions.GetValue(options, given =>
     {

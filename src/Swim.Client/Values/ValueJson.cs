@@ -49,6 +49,11 @@ internal sealed class ValueJson
 
     public string Write(object? value, Type type) => TextOf(JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type)));
 
+    /// <summary>Tells whether a value is short as JSON, and is written without code of the application that might fail.</summary>
+    public bool IsSmallScalar(object value, Type type) =>
+        value is bool or int or long or Guid or string { Length: <= 1_024 } && value.GetType() == type
+        && _writing.TryGetTypeInfo(type, out var contract) && contract.Converter.GetType().Assembly == typeof(JsonSerializer).Assembly;
+
     /// <summary>Also writes sequences that are asynchronous. Their token is <paramref name="cancel"/>.</summary>
     public Task WriteAsync(Stream target, object? value, Type type, CancellationToken cancel) =>
         JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel);

@@ -16,6 +16,11 @@ internal static partial class Spelling
 
     public static string TextOf(JsonObject document) => document.ToJsonString(Plain);
 
+    /// <summary>Returns what <see cref="TextOf"/> writes between the quotes of a string.</summary>
+    public static string Escape(string text) => text.AsSpan().ContainsAnyExceptInRange(' ', '~') || text.AsSpan().ContainsAny('"', '\\')
+        ? JsonValue.Create(text).ToJsonString(Plain)[1..^1]
+        : text;
+
     public static string Embed(string expression) => "${{ " + expression + " }}";
 
     public static string Quote(string text) => $"'{Special().Replace(text, static unit => $"\\x{(int)unit.Value[0]:x2}")}'";

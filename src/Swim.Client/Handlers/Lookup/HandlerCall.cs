@@ -67,6 +67,8 @@ internal sealed class HandlerCall
 /// <param name="IsLocal">True if this program has the handler, and so reads the arguments as every instance does.</param>
 internal sealed record HandlerBinding(SwimTaskAttribute Task, HandlerInputs Inputs, bool IsLocal)
 {
+    public Jobs.JobTemplates Templates { get; } = new();
+
     /// <summary>Returns itself, or throws an <see cref="ArgumentException"/> if a workflow method stands where a handler is needed.</summary>
     public HandlerBinding AsHandler(string use) => !Task.IsWorkflow
         ? this

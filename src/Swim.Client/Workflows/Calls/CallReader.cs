@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using System.Text.Json.Nodes;
 using Swim.Client.Flows;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers;
@@ -47,10 +46,9 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         var input = arguments is null ? "{}" : json.Write(arguments, arguments.GetType());
         var names = RecordMembers.Of(input, StepDocument.Extra)
             ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");
-        var references = new JsonObject(names.Select(static name => KeyValuePair.Create(name, (JsonNode?)JobArguments.ReferenceTo(name))));
         var task = handlers.Find(tool)?.Settings.Renamed(tool, [])
             ?? new SwimTaskAttribute(tool) { IsWorkflow = tool.StartsWith(SwimWorkflowAttribute.Prefix, StringComparison.Ordinal) };
-        return new StepCall(task, null, new JobArguments(input, references), null);
+        return new StepCall(task, null, new JobArguments(input, names), null);
     }
 
     /// <summary>Writing a flow looks for its handlers, which may start threads. So it is done <paramref name="outside"/>.</summary>

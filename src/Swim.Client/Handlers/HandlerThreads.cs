@@ -1,0 +1,80 @@
+namespace Swim.Client.Handlers;
+
+/// <summary>
+/// Runs each synchronous handler on a thread outside the pool, and never lets one wait for another. Starting a thread costs about as much
+/// as a whole job, so a thread waits for the next handler for <paramref name="idleTime"/> before it ends.
+/// </summary>
+internal sealed class HandlerThreads(TimeSpan idleTime) : TaskScheduler
+{
+    // It never holds more tasks than there are idle threads.
+    private readonly Queue<Task> _handedOver = new();
+    private int _idle;
+
+    public static HandlerThreads Shared { get; } = new(TimeSpan.FromSeconds(1));
+
+    public Task<T> RunAsync<T>(Func<T> handler) =>
+        Task.Factory.StartNew(handler, CancellationToken.None, TaskCreationOptions.HideScheduler, this);
+
+    protected override void QueueTask(Task task)
+    {
+        lock (_handedOver)
+        {
+            if (_handedOver.Count < _idle)
+            {
+                _handedOver.Enqueue(task);
+                Monitor.Pulse(_handedOver);
+                return;
+            }
+        }
+
+        new Thread(Serve) { IsBackground = true, Name = "Swim handler" }.UnsafeStart(task);
+    }
+
+    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
+
+    protected override IEnumerable<Task>? GetScheduledTasks() => null;
+
+    private void Serve(object? first)
+    {
+        for (var task = (Task?)first; task is not null; task = Next())
+        {
+            TryExecuteTask(task);
+            // What a handler has changed in its thread must not affect the next one.
+            if (Thread.CurrentThread is not { IsBackground: true, Priority: ThreadPriority.Normal }) return;
+        }
+    }
+
+    private Task? Next()
+    {
+        try
+        {
+            return WaitForNext();
+        }
+        catch (ThreadInterruptedException)
+        {
+            // This was meant for a handler that has returned. A task may have been handed over meanwhile.
+            return Next();
+        }
+    }
+
+    private Task? WaitForNext()
+    {
+        lock (_handedOver)
+        {
+            _idle++;
+            try
+            {
+                while (_handedOver.Count == 0)
+                {
+                    if (!Monitor.Wait(_handedOver, idleTime)) break;
+                }
+
+                return _handedOver.TryDequeue(out var task) ? task : null;
+            }
+            finally
+            {
+                _idle--;
+            }
+        }
+    }
+}
