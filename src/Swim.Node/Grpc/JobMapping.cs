@@ -1,6 +1,4 @@
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Documents;
@@ -56,15 +54,18 @@ internal static class JobMapping
     public static Dictionary<string, string> HeadersOf(ReadOnlyMemory<byte> json)
     {
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
-        if (!json.IsEmpty && JsonDocumentReader.Read(json.ToArray()).TryGet(out var root, out _) && root.ToJsonNode() is JsonObject all)
-        {
-            foreach (var (name, value) in all)
-            {
-                if (value?.GetValueKind() == JsonValueKind.String) headers[name] = value.GetValue<string>();
-            }
-        }
-
+        AddHeaders(headers, json);
         return headers;
+    }
+
+    /// <summary>Adds what <see cref="HeadersOf"/> would return.</summary>
+    public static void AddHeaders(IDictionary<string, string> headers, ReadOnlyMemory<byte> json)
+    {
+        if (json.IsEmpty || JsonDocumentReader.Read(json.Span).Root is not { } root) return;
+        foreach (var member in root.Members)
+        {
+            if (member.Value.Kind == DocumentKind.Text) headers[member.Name] = member.Value.Value;
+        }
     }
 
     private static KeyPolicy PolicyOf(SubmitWorkflowRequest request)
@@ -97,17 +98,21 @@ internal static class JobMapping
     private static byte[] JsonOf(IReadOnlyDictionary<string, string> headers)
     {
         if (headers.Count == 0) return [];
-        var bytes = headers.Sum(static header => (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
+        var all = headers.ToArray();
+        var bytes = all.Sum(static header => (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
         if (headers.Count > HeadersMax || bytes > JobTerms.HeaderBytesMax)
         {
             throw ApiErrors.Invalid($"There are {headers.Count} headers of {bytes} bytes; the limit is {HeadersMax} headers of "
                 + $"{JobTerms.HeaderBytesMax} bytes together. Pass large values as arguments.");
         }
 
-        if (headers.Keys.FirstOrDefault(static name => name.Length is 0 or > HeaderNameLengthMax || name.Any(char.IsControl)) is { } wrong)
+        if (Array.Find(all, static header => !IsHeaderName(header.Key)).Key is { } wrong)
             throw ApiErrors.Invalid(
                 $"The header '{DocumentPath.Shorten(wrong)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");
-        return CanonicalJson.Write(
-            new JsonObject(headers.Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value))));
+        var buffer = CanonicalBuffer.Rent();
+        buffer.TextMap(all);
+        return buffer.Finish();
     }
+
+    private static bool IsHeaderName(string name) => name.Length is > 0 and <= HeaderNameLengthMax && !ControlCharacters.AreIn(name);
 }

@@ -45,7 +45,8 @@ internal static class ProtoMapping
             InputSummary = view.Brief?.Input ?? "",
             Method = view.Brief?.IsMethod == true ? new() : null,
         };
-        if (view.Facts?.Labels is { Count: > 0 } labels) workflow.Labels.Add(RunLabels.ToMap(labels));
+        if (view.Facts?.Labels is { Count: > 0 } labels) RunLabels.AddTo(workflow.Labels, labels);
+        workflow.Tasks.Capacity = view.Tasks.Count;
         for (var at = 0; at < view.Tasks.Count; at++)
             workflow.Tasks.Add(
                 at < seen?.Tasks.Count && ReferenceEquals(view.Tasks[at], seen.Tasks[at]) ? told!.Tasks[at] : ToProto(view.Tasks[at]));

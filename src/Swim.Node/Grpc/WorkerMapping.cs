@@ -33,7 +33,7 @@ internal static class WorkerMapping
             { Hello: not null } => throw ApiErrors.Invalid("Only the first message of a stream can be a hello."),
             { HasHeartbeat: true } => new WorkerHeartbeat(),
             { Drain: true } => new WorkerDrains(),
-            { HasOutputJson: true } => EndOf(token, OutcomeOf(message.OutputJson)),
+            { HasOutputJson: true } => EndOf(token, message.OutputJson),
             { Failure: { Snooze: true } snooze } => EndOf(token, ToolOutcome.Snoozed(snooze.Message, RetryAfterOf(snooze))),
             { Failure: { } failure } => EndOf(token, OutcomeOf(failure)),
             { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
@@ -95,7 +95,7 @@ internal static class WorkerMapping
             LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
             Decide = terms.Decide is { } decide ? JournalMapping.ToProto(decide) : null,
         };
-        if (!terms.Headers.IsEmpty) assignment.Headers.Add(JobMapping.HeadersOf(terms.Headers));
+        JobMapping.AddHeaders(assignment.Headers, terms.Headers);
         return assignment;
     }
 
@@ -120,10 +120,15 @@ internal static class WorkerMapping
     private static TimeSpan RetryAfterOf(V1.AttemptFailure failure) =>
         TimeSpan.FromMilliseconds(Math.Clamp(failure.RetryAfterMs, 0, (long)WorkflowLimits.RetryAfterMax.TotalMilliseconds));
 
-    private static ToolOutcome OutcomeOf(string json) =>
-        JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json.Length == 0 ? "null" : json)).TryGet(out var root, out var error)
-            ? ToolOutcome.Succeeded(root.ToJsonNode())
-            : ToolOutcome.Failed("INVALID_RESULT", $"The worker's output cannot be read as JSON: {error}");
+    private static ResultInput EndOf(string token, string json)
+    {
+        if (!JsonDocumentReader.ReadText(json.Length == 0 ? "null" : json).TryGet(out var root, out var error))
+            return EndOf(token, ToolOutcome.Failed("INVALID_RESULT", $"The worker's output cannot be read as JSON: {error}"));
+        var output = CanonicalJson.Write(root);
+        return output.Length <= WorkflowLimits.ResultBytesMax
+            ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
+            : EndOf(token, ToolOutcome.TooLarge($"{output.Length}"));
+    }
 
     private static AttemptInput CheckpointOf(string token, byte[] json)
     {

@@ -28,12 +28,15 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     private readonly CoreCalls _core = new(node);
     private readonly WorkflowCompiler _compiler = new(node);
 
-    public override async Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context)
+    public override Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context) =>
+        request.WaitMs == 0 ? SubmitAsync(request, context) : SubmitAndWaitAsync(request, context);
+
+    private async Task<SubmitWorkflowResponse> SubmitAndWaitAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
-        var (answer, id) = await SubmitAsync(request, context).ConfigureAwait(false);
-        if (request.WaitMs == 0) return answer;
+        var answer = await SubmitAsync(request, context).ConfigureAwait(false);
+        var id = IdOf(answer.WorkflowId);
         // The wait may be long, and must keep no other large request out. A request that is counted belongs to this call alone.
-        if (HttpCall.HttpOf(context).Features.Get<LargeRequests.Request>() is { } counted)
+        if (HttpCall.FeatureOf<LargeRequests.Request>(context) is { } counted)
         {
             request.Document = "";
             request.InputJson = "";
@@ -45,7 +48,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         return answer;
     }
 
-    private async Task<(SubmitWorkflowResponse Answer, WorkflowId Id)> SubmitAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    private async Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
         var @namespace = NamespaceOf(request.Namespace, context);
         Check("idempotency_key", request.IdempotencyKey);
@@ -64,23 +67,25 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Trace = read.UsesTrace || NodeSpans.AreWanted ? TraceOf(context) : "",
         };
         var stored = terms is { IsReusable: true } && request.CallId.Length == 0
-            ? OrderedCalls.DrawAndAskAsync(
-                node, (call, isNew) => StoreAsync(command with { Terms = terms with { Call = call }, IsNewCall = isNew }, context))
+            ? DrawCallAndStoreAsync(command, terms, context)
             : StoreAsync(command, context);
         var reply = await stored.ConfigureAwait(false);
-        var answer = new SubmitWorkflowResponse
+        return new SubmitWorkflowResponse
         {
             WorkflowId = reply.Id.ToString(),
             Acked = ProtoMapping.ToProto(reply.Acked),
             Existing = reply.Existing,
             Warnings = { reply.Existing ? [] : _compiler.Warnings(read, inputBytes) },
         };
-        return (answer, reply.Id);
     }
+
+    private Task<Submitted> DrawCallAndStoreAsync(SubmitCommand command, JobTerms terms, ServerCallContext context) =>
+        OrderedCalls.DrawAndAskAsync(
+            node, (call, isNew) => StoreAsync(command with { Terms = terms with { Call = call }, IsNewCall = isNew }, context));
 
     private Task<Submitted> StoreAsync(SubmitCommand command, ServerCallContext context)
     {
-        if (command.Terms is { } terms) command = command with { Id = terms.Place(command.Id) };
+        if (command.Terms?.Place(command.Id) is { } placed && placed != command.Id) command = command with { Id = placed };
         if (ApiCall.Of(context)?.ActOn(command.Id) is { } by) command = command with { By = by };
         return _core.AskAsync<Submitted>(command, context);
     }
@@ -95,9 +100,11 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         // Who reads on has waited already.
         var wait = TimeSpan.FromMilliseconds(request.PageToken.Length == 0 ? request.WaitMs : 0);
         Check("task_id", request.TaskId);
-        var command = new GetCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), wait) { Task = request.TaskId };
-        if (request.PageSize > 0 || request.PageToken.Length > 0)
-            command = command with { Page = TaskPages.RangeOf(request.PageSize, request.PageToken) };
+        var command = new GetCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), wait)
+        {
+            Task = request.TaskId,
+            Page = request.PageSize > 0 || request.PageToken.Length > 0 ? TaskPages.RangeOf(request.PageSize, request.PageToken) : null,
+        };
         var shown = await _core.AskAsync<Shown>(command, context, wait).ConfigureAwait(false);
         var view = shown.View;
         if (request.TaskId.Length > 0 && view.Tasks.Count == 0) throw ApiErrors.Of(StatusCode.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{request.TaskId}'. 'swim get' shows its tasks.");

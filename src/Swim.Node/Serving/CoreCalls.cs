@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
+using Swim.Node.Api.Local;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Hosting.Discovery;
@@ -12,9 +13,14 @@ namespace Swim.Node.Serving;
 /// <summary>Asks the state core on behalf of a call.</summary>
 internal sealed class CoreCalls(IApiNode node)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public static RpcException Stopping() => ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
+
+    /// <summary>Returns the error of a call whose token was cancelled.</summary>
+    public static RpcException Interrupted(IApiNode node) => node.Stopping.IsCancellationRequested
+        ? Stopping()
+        : ApiErrors.Of(StatusCode.DeadlineExceeded, "TIMEOUT", "The answer took too long. Try again.", true);
 
     /// <summary>Throws a refusal as the API's error. <paramref name="wait"/> is how long the command itself asks to wait.</summary>
     public async Task<T> AskAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
@@ -24,15 +30,17 @@ internal sealed class CoreCalls(IApiNode node)
         if (!node.HasJoined)
             throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",
                 "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
-        if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
+        using var deadline = DeadlineOf(context, wait);
+        var cancel = deadline?.Token ?? context.CancellationToken;
+        // A call that comes over the network keeps the room for its answer until that is sent.
+        var request = HttpCall.FeatureOf<LargeRequests.Request>(context);
+        var lease = MayHaveLargeAnswer(command) ? request?.Answer ?? new AnswerLease() : null;
+        lease?.Release();
         try
         {
-            var asked = command is GetCommand or InputCommand or LogsCommand or ListStepsCommand or ReadJournalCommand
-                ? ReadAsync(command, context, deadline.Token)
-                : node.AskAsync(command, deadline.Token);
+            var asked = lease is null ? node.AskAsync(command, cancel) : node.ReadAsync(command, lease, cancel);
             var answer = await asked.ConfigureAwait(false);
-            if (answer is Submitted submitted) await GuardAsync(command, submitted, deadline.Token).ConfigureAwait(false);
+            if (answer is Submitted submitted) await GuardAsync(command, submitted, cancel).ConfigureAwait(false);
             return answer switch
             {
                 T reply => reply,
@@ -42,14 +50,26 @@ internal sealed class CoreCalls(IApiNode node)
                 _ => throw ApiErrors.Busy(),
             };
         }
-        catch (OperationCanceledException) when (node.Stopping.IsCancellationRequested)
-        {
-            throw Stopping();
-        }
         catch (OperationCanceledException)
         {
-            throw ApiErrors.Of(StatusCode.DeadlineExceeded, "TIMEOUT", "The answer took too long. Try again.", true);
+            throw Interrupted(node);
         }
+        finally
+        {
+            if (request is null) lease?.Release();
+        }
+    }
+
+    private static bool MayHaveLargeAnswer(Command command) =>
+        command is GetCommand or InputCommand or LogsCommand or ListStepsCommand or ReadJournalCommand;
+
+    // The token of a direct call does all of this already.
+    private CancellationTokenSource? DeadlineOf(ServerCallContext context, TimeSpan wait)
+    {
+        if (context is DirectCall) return null;
+        var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
+        if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
+        return deadline;
     }
 
     private async ValueTask GuardAsync(Command command, Submitted submitted, CancellationToken cancel)
@@ -58,21 +78,5 @@ internal sealed class CoreCalls(IApiNode node)
         var lacksCopies = submitted.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local };
         if (!await discovery.MayAcknowledgeAsync(lacksCopies, cancel).ConfigureAwait(false))
             throw ApiErrors.Of(StatusCode.Unavailable, "NO_REPLICA_REACHABLE", DiscoveryAdvice.CutOff, true);
-    }
-
-    // A call that comes over the network keeps the room for its answer until that is sent.
-    private async Task<Reply?> ReadAsync(Command command, ServerCallContext context, CancellationToken cancel)
-    {
-        var request = HttpCall.HttpOf(context).Features.Get<LargeRequests.Request>();
-        var lease = request?.Answer ?? new AnswerLease();
-        lease.Release();
-        try
-        {
-            return await node.ReadAsync(command, lease, cancel).ConfigureAwait(false);
-        }
-        finally
-        {
-            if (request is null) lease.Release();
-        }
     }
 }

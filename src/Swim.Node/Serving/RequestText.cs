@@ -1,6 +1,7 @@
 using System.Text;
 using Grpc.Core;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 
@@ -29,7 +30,7 @@ internal static class RequestText
 
     public static void Check(string field, string text)
     {
-        if (Encoding.UTF8.GetByteCount(text) > NameBytesMax || text.Any(char.IsControl))
+        if (Encoding.UTF8.GetByteCount(text) > NameBytesMax || ControlCharacters.AreIn(text))
             throw ApiErrors.Invalid($"{field} must have at most {NameBytesMax} bytes and no control characters.");
     }
 }

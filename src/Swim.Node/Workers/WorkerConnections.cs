@@ -52,8 +52,8 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         var room = OutputsSpare + (4 * (hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots)));
         var connection = _open[number] = new Connection(room);
         var secrets = new WorkerSecrets(Secrets, hello);
-        Task SendAsync(WorkerOutput output) =>
-            secrets.Fill(output, failure => post(number, failure, static () => { })) is { } filled ? write(filled) : Task.CompletedTask;
+        Action<WorkerInput> fail = failure => post(number, failure, static () => { });
+        Task SendAsync(WorkerOutput output) => secrets.Fill(output, fail) is { } filled ? write(filled) : Task.CompletedTask;
         post(number, hello, static () => { });
         Task[] both = [ReadAsync(number, inputs, secrets, over.Token), WriteAsync(connection.Outputs.Reader, SendAsync, over.Token)];
         var first = await Task.WhenAny([connection.Dismissed.Task, .. both]).ConfigureAwait(false);

@@ -17,7 +17,7 @@ namespace Swim.Node.Api.Local;
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
 internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions options, CancellationToken closed)
 {
-    private const int SmallBytes = 4_096;
+    public const int SmallBytes = 4_096;
 
     private readonly CancellationTokenSource _ending = new();
 
@@ -50,15 +50,15 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         if (failure is not null) throw IsInApplication ? WithSettingNames(failure) : failure;
     }
 
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    private static RpcException WithSettingNames(RpcException failure)
+    public static RpcException WithSettingNames(RpcException failure)
     {
         if (failure.Trailers.GetValueBytes(ApiErrors.Trailer) is not { } bytes) return failure;
         var error = V1.Error.Parser.ParseFrom(bytes);
         error.Message = SettingNames.InPlaceOfFlags(error.Message);
         return ApiErrors.Of(failure.StatusCode, error);
     }
+
+    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
     private async Task<RpcException?> PassGateAsync(byte[] request, IPAddress? from, Serving serve)
     {

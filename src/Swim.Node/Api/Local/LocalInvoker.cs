@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Swim.Node.Grpc;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 
@@ -11,7 +12,14 @@ namespace Swim.Node.Api.Local;
 /// <param name="closed">Ends the calls that are under way.</param>
 internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : CallInvoker
 {
-    private static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
+    public static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
+
+    private UnaryServerMethod<V1.SubmitWorkflowRequest, V1.SubmitWorkflowResponse>? _submit;
+    private UnaryServerMethod<V1.GetWorkflowRequest, V1.Workflow>? _get;
+
+    public IApiNode Node => node;
+
+    public CancellationToken Closed => closed;
 
     /// <summary>Told the route and the status of each call that has ended.</summary>
     public Action<string, string>? OnEnded { get; init; }
@@ -23,20 +31,8 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     public bool IsInApplication { get; init; } = true;
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
-    {
-        var call = CallOf(method, options);
-        return new(AnswerAsync(), NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
-
-        async Task<TResponse> AnswerAsync()
-        {
-            IMessage? answer = null;
-            await call.RunAsync(
-                (IMessage)request, async (api, copy, context) => answer = await api.CallAsync(node, copy, context).ConfigureAwait(false))
-                .ConfigureAwait(false);
-            return (TResponse)answer!;
-        }
-    }
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
+        (AsyncUnaryCall<TResponse>?)CallDirectly(method, options, request) ?? CallWithCopy<TResponse>(method, options, (IMessage)request);
 
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
@@ -59,6 +55,34 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
 
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
+
+    // Every job makes these two calls, so they take the shortest way.
+    private IDisposable? CallDirectly(IMethod method, CallOptions options, object request) => request switch
+    {
+        _ when node.Gate is not null => null,
+        V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.CanCarry(submit) =>
+            DirectCallOf(method, options).Start(_submit ??= new WorkflowsService(node).SubmitWorkflow, submit, submit.WaitMs),
+        V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.CanCarry(get) =>
+            DirectCallOf(method, options).Start(_get ??= new WorkflowsService(node).GetWorkflow, get, get.WaitMs),
+        _ => null,
+    };
+
+    private AsyncUnaryCall<TResponse> CallWithCopy<TResponse>(IMethod method, CallOptions options, IMessage request)
+    {
+        var call = CallOf(method, options);
+        return new(AnswerAsync(), NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
+
+        async Task<TResponse> AnswerAsync()
+        {
+            IMessage? answer = null;
+            await call.RunAsync(
+                request, async (api, copy, context) => answer = await api.CallAsync(node, copy, context).ConfigureAwait(false))
+                .ConfigureAwait(false);
+            return (TResponse)answer!;
+        }
+    }
+
+    private DirectCall DirectCallOf(IMethod method, CallOptions options) => new(this, method.FullName, options);
 
     private LocalCall CallOf(IMethod method, CallOptions options) =>
         new(node, method, options, closed) { OnEnded = OnEnded, Visitor = Visitor, IsInApplication = IsInApplication };
