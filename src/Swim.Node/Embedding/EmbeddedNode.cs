@@ -45,6 +45,7 @@ internal sealed class EmbeddedNode(
     private long _stoppingSince;
     private ServerAddress? _address;
     private bool _isClientAhead;
+    private LocalInvoker? _invoker;
 
     /// <summary>The node, once it has started.</summary>
     public Task<NodeParts> Parts => _parts.Task;
@@ -127,10 +128,9 @@ internal sealed class EmbeddedNode(
         if (server != _address) return null;
         var isOwn = _isClientAhead || Started?.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
         if (!isOwn) return null;
+        if (LocalInvokerFor(closed) is { } local) return local;
         // The port may belong to the process that has the directory.
-        return Local() ?? (_foundLocked.Task.IsCompleted ? new WaitingInvoker(StartOnceAsync(), Local, WhyNotRunning, closed) : null);
-
-        CallInvoker? Local() => Running is { } node ? new LocalInvoker(node.Parts, closed) { OnEnded = node.Metrics.ApiCall } : null;
+        return _foundLocked.Task.IsCompleted ? WaitingInvokerFor(closed) : null;
     }
 
     public Guid NewGuid() => Guid.NewGuid();
@@ -313,4 +313,15 @@ internal sealed class EmbeddedNode(
     private TimeSpan TimeLeft() => host.Value.ShutdownTimeout == Timeout.InfiniteTimeSpan
         ? PodOptions.TimeMax
         : host.Value.ShutdownTimeout - FarewellTime - Stopwatch.GetElapsedTime(_stoppingSince);
+
+    private LocalInvoker? LocalInvokerFor(CancellationToken closed)
+    {
+        if (Running is not { } node) return null;
+        return _invoker is { } last && last.Closed == closed
+            ? last
+            : _invoker = new LocalInvoker(node.Parts, closed) { OnEnded = node.Metrics.ApiCall };
+    }
+
+    private WaitingInvoker WaitingInvokerFor(CancellationToken closed) =>
+        new(StartOnceAsync(), () => LocalInvokerFor(closed), WhyNotRunning, closed);
 }

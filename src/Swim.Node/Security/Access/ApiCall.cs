@@ -42,7 +42,7 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     public Denial? Denied { get; set; }
 
     /// <summary>Null on a node without TLS, where everybody may do everything.</summary>
-    public static ApiCall? Of(ServerCallContext context) => HttpCall.HttpOf(context).Features.Get<ApiCall>();
+    public static ApiCall? Of(ServerCallContext context) => HttpCall.FeatureOf<ApiCall>(context);
 
     public static string TextOf(IPAddress? address) => $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
 
