@@ -21,8 +21,17 @@ internal static class RecordMembers
     {
         using var written = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = int.MaxValue });
         if (written.RootElement.ValueKind != JsonValueKind.Object) return null;
-        var names = written.RootElement.EnumerateObject().Select(static member => member.Name).Distinct().ToList();
-        if (HandlerInputs.AreReserved(names) || names.Exists(name => name == reserved)) return null;
+        var names = new List<string>(written.RootElement.GetPropertyCount());
+        var seen = new HashSet<string>(names.Capacity);
+        foreach (var member in written.RootElement.EnumerateObject())
+        {
+            var name = member.Name;
+            if (name == reserved) return null;
+            if (seen.Add(name)) names.Add(name);
+        }
+
+        if (names.TrueForAll(static name => name.All(char.IsAsciiLetter))) return names;
+        if (HandlerInputs.AreReserved(names)) return null;
         var steps = 0L;
         foreach (var member in written.RootElement.EnumerateObject().Where(static member => !member.Name.All(char.IsAsciiLetter)))
         {

@@ -124,11 +124,13 @@ public static class ArgumentResolver
             return value switch
             {
                 JsonObject members => ResolveObject(members, depth),
-                JsonArray items => new JsonArray([.. items.Select(item => Resolve(item, depth + 1))]),
+                JsonArray items => ResolveArray(items, depth),
                 not null when value.GetValueKind() == JsonValueKind.String => ResolveText(value.GetValue<string>(), depth),
                 _ => Spend(value?.DeepClone(), 8),
             };
         }
+
+        private JsonArray ResolveArray(JsonArray items, int depth) => new([.. items.Select(item => Resolve(item, depth + 1))]);
 
         private JsonObject ResolveObject(JsonObject members, int depth)
         {
@@ -145,7 +147,7 @@ public static class ArgumentResolver
         {
             if (!ValueTemplate.IsIn(text)) return Spend(JsonValue.Create(text), text.Length);
             Work += text.Length;
-            if (ValueTemplate.Parse(text, out var fault) is not { } template) return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {fault}.");
+            if (RecentTemplates.Parse(text, out var fault) is not { } template) return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {fault}.");
             if (template.Whole is { } whole) return Insert(ValueOf(whole), depth);
             var filled = template.Fill(reference => ValueOf(reference) is var value && Failure is null ? Spend(value, SizeOf(value)) : null);
             return Spend(JsonValue.Create(filled), text.Length);

@@ -9,9 +9,11 @@ internal sealed class WaitInputs(WorkflowDefinition definition)
     private readonly WaitValue[] _values = [.. ValuesIn(definition)];
 
     /// <summary>Says which of the waits will fail with this input.</summary>
-    public IEnumerable<string> FaultsWith(ReadOnlyMemory<byte> input)
+    public IEnumerable<string> FaultsWith(ReadOnlyMemory<byte> input) => _values.Length == 0 ? [] : Check(input);
+
+    private IEnumerable<string> Check(ReadOnlyMemory<byte> input)
     {
-        if (_values.Length == 0 || JsonDocumentReader.Read(input.Span).Root is not { } root) yield break;
+        if (JsonDocumentReader.Read(input.Span).Root is not { } root) yield break;
         foreach (var value in _values)
         {
             if (Fill(value, root) is { } filled && WaitTerms.FaultOf(value.Name, filled) is { } fault)

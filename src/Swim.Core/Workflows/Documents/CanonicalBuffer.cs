@@ -94,7 +94,7 @@ internal sealed class CanonicalBuffer
             case null or JsonValueKind.Null: Raw("null"); break;
             case JsonValueKind.True: Raw("true"); break;
             case JsonValueKind.False: Raw("false"); break;
-            case JsonValueKind.Number: Raw(JsonNumber.TextOf(value.ToJsonString())); break;
+            case JsonValueKind.Number: Raw(JsonNumber.TextOf(WrittenOf(value.AsValue()))); break;
             default: Text(value.AsValue().TryGetValue<string>(out var text) ? text : value.ToString()); break;
         }
     }
@@ -116,6 +116,9 @@ internal sealed class CanonicalBuffer
 
     private static readonly SearchValues<char> Escaped =
         SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(code => (char)code), '"', '\\']);
+
+    private static string WrittenOf(JsonValue number) =>
+        number.TryGetValue(out JsonElement parsed) ? parsed.GetRawText() : number.ToJsonString();
 
     private void Escape(char unit) => Raw(unit switch
     {

@@ -9,8 +9,11 @@ internal ref struct JsonWalk
     // So few names are searched faster than they are hashed.
     private const int FewMembers = 8;
 
+    [ThreadStatic]
+    private static List<(string? Name, int Index)>? _sparePath;
+
     private readonly ReadOnlySpan<byte> _utf8;
-    private readonly List<(string? Name, int Index)> _path = [];
+    private readonly List<(string? Name, int Index)> _path;
     private Utf8JsonReader _reader;
     private int _counted;
     private int _line = 1;
@@ -20,6 +23,8 @@ internal ref struct JsonWalk
     public JsonWalk(ReadOnlySpan<byte> utf8)
     {
         _utf8 = utf8;
+        _path = _sparePath ?? [];
+        _sparePath = null;
         // Deeper than our own bound, so that ours is the one that speaks.
         _reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = DocumentLimits.DepthMax + 2 });
     }
@@ -32,7 +37,10 @@ internal ref struct JsonWalk
     {
         _reader.Read();
         var root = ReadValue(0);
-        if (root is not null) _reader.Read();
+        if (root is null) return null;
+        _reader.Read();
+        // The path is empty again, and no error will ask for it.
+        _sparePath = _path;
         return root;
     }
 
