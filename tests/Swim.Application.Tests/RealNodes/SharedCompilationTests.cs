@@ -1,0 +1,69 @@
+using System.Text;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Swim.Cluster.Tests.OwnCode;
+using Swim.Core.Tests.Cells;
+using Swim.Node.Embedding;
+using Swim.Node.Http;
+using Swim.Node.Serving;
+
+namespace Swim.Application.Tests.RealNodes;
+
+/// <summary>Submissions that differ only in labels and a concurrency key share one reading, and nobody can tell.</summary>
+[Trait("Speed", "Slow")]
+public sealed class SharedCompilationTests
+{
+    private static readonly string[] Inputs =
+    [
+        """{"i":1}""", """{"i":"5s"}""", """{"i":[1.50]}""", """{"i":[]}""", """{"i":null}""", """{"j":1}""", "null", "", "{",
+        """{ "z": 1E2, "😀": -0, "\uffff": 12345678901234567890123, "i": { "0": "\u00e9\n" } }""",
+    ];
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Bytes_warnings_and_refusals_are_those_of_a_full_reading(ulong seed)
+    {
+        await using var app = await TestApp.NodeAsync(static _ => { });
+        var compiler = new WorkflowCompiler(await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts);
+        var call = new HttpCall(new DefaultHttpContext(), default);
+        var documents = new KeyedDocuments(seed);
+        var filled = 0;
+        for (var round = 0; round < 4_000; round++)
+        {
+            var request = new V1.SubmitWorkflowRequest
+            {
+                Document = documents.Document(),
+                Format = documents.OneOf("json", "json", "json4", "", "yaml"),
+                InputJson = documents.OneOf(Inputs),
+                Labels = { documents.Labels() },
+            };
+            var shared = await DescribeAsync(compiler.CompileSharedAsync(request, call));
+
+            // No reading is known with this document beside it.
+            request.Documents[$"unused-{round}.json"] = "";
+            Assert.Equal(await DescribeAsync(compiler.CompileAsync(request, call)), shared);
+        }
+
+        Assert.InRange(filled, 1_000, int.MaxValue);
+
+        async Task<string> DescribeAsync(ValueTask<CompiledWorkflow> compiling)
+        {
+            try
+            {
+                var (read, definition, input) = await compiling;
+                if (definition != read.Canonical) filled++;
+                return string.Join('\n', [
+                    Encoding.Latin1.GetString([.. definition, .. input]),
+                    $"{read.UsesTrace} {read.Definition.MembersLevel}",
+                    .. read.Guarded,
+                    .. compiler.Warnings(read, input),
+                ]);
+            }
+            catch (RpcException refusal)
+            {
+                return refusal.Message;
+            }
+        }
+    }
+}
