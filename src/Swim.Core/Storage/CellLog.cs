@@ -144,8 +144,9 @@ public sealed class CellLog : IDisposable
         {
             Guarded(() =>
             {
-                _next ??= new NextSegment(_disk, _options.SegmentBytes);
-                _next.ZeroTo(Math.Min(2 * beyondHalf, _next.Zeroed + PrepareBytesMax));
+                _next ??= new NextSegment(_disk, NextBytes);
+                var due = 2 * beyondHalf * Math.Max(NextBytes, _segment.Length) / _segment.Length;
+                _next.ZeroTo(Math.Min(due, _next.Zeroed + PrepareBytesMax));
             });
         }
         catch (DiskFullException)
@@ -201,6 +202,8 @@ public sealed class CellLog : IDisposable
         _checkpoints.Dispose();
     }
 
+    private long NextBytes => _options.SegmentBytesAfter(_segment.Length);
+
     private long DueAfter => Math.Max(_options.CheckpointBytes, _checkpoints.Bytes);
 
     // A file goes once the one after it begins no later than the first record to replay. The file in use stays.
@@ -218,8 +221,8 @@ public sealed class CellLog : IDisposable
     {
         Flush();
         var header = new SegmentHeader(_options.Owner, Position + 1);
-        var bytes = Math.Max(_options.SegmentBytes, SegmentHeader.Size + size);
-        if (bytes > _options.SegmentBytes) GiveUpNext();
+        var bytes = Math.Max(NextBytes, SegmentHeader.Size + size);
+        if (bytes > NextBytes) GiveUpNext();
         // One without a record has the name of the next, which takes its place: and only a closed file can be replaced.
         var isReplaced = _segment.First > Position;
         if (isReplaced) _segment.Dispose();

@@ -14,6 +14,12 @@ public sealed record CellLogOptions
     /// <summary>The size of one file, taken and zeroed when it is created; a record that needs more gets a larger file. Default 64 MiB.</summary>
     public int SegmentBytes { get; init; } = 64 << 20;
 
+    /// <summary>
+    /// The size of the first file, where that is less than <see cref="SegmentBytes"/>. Each further file is then twice as large as the one
+    /// before it, until they have the full size.
+    /// </summary>
+    internal int FirstSegmentBytes { get; init; } = SegmentBytesMax;
+
     /// <summary>How many bytes may wait for a flush before an append makes one by itself. Default 8 MiB.</summary>
     public int PendingBytesMax { get; init; } = 8 << 20;
 
@@ -39,4 +45,7 @@ public sealed record CellLogOptions
         if (CheckpointBytes < 1)
             yield return $"{nameof(CheckpointBytes)} ({CheckpointBytes}) must be at least 1.";
     }
+
+    /// <summary>The size of the file that follows one of <paramref name="bytes"/>. The first file follows one of 0.</summary>
+    internal long SegmentBytesAfter(long bytes) => Math.Min(SegmentBytes, Math.Max(FirstSegmentBytes, 2 * bytes));
 }

@@ -81,7 +81,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         return Begin();
     }
 
-    private Segment Begin() => Segment.Create(disk, new SegmentHeader(options.Owner, _position + 1), options.SegmentBytes);
+    private Segment Begin() => Segment.Create(disk, new SegmentHeader(options.Owner, _position + 1), options.SegmentBytesAfter(0));
 
     private Segment RecoverSegment(long first, long? firstOfNext, out bool isDamaged)
     {

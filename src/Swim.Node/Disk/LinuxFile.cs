@@ -8,7 +8,7 @@ namespace Swim.Node.Disk;
 /// <summary>An open file of a <see cref="LinuxDisk"/>.</summary>
 internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle handle) : IDiskFile
 {
-    private static readonly byte[] _zeros = new byte[1 << 20];
+    private static readonly byte[] _zeros = new byte[64 << 10];
 
     /// <inheritdoc/>
     public string Name => name;

@@ -9,6 +9,8 @@ namespace Swim.Node.Hosting;
 /// <summary>Opens a node's log at its start, gives the state loop what is in it, and reports what is damaged.</summary>
 internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, NodeLog lines, NodeMetrics metrics)
 {
+    private const int FirstSegmentBytes = 2 << 20;
+
     /// <summary>Others have what this node cannot read any more; without others it goes on only if told to.</summary>
     public CellLog Open(Identity identity, out RecoveryReport report)
     {
@@ -20,6 +22,7 @@ internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, 
             Owner = identity.Id,
             CheckpointBytes = bytes,
             SegmentBytes = node.SegmentBytes,
+            FirstSegmentBytes = FirstSegmentBytes,
             PendingBytesMax = (int)Math.Min(new CellLogOptions().PendingBytesMax, node.Memory.OfBuffer / 4),
             AcceptsDamage = hasOthers || node.AcceptLogDamage,
         };
