@@ -15,13 +15,26 @@ internal static class ApiMethods
 {
     private const string OneWorkflow = "/v1/workflows/{workflow_id}", OneSchedule = "/v1/schedules/{name}";
 
-    private static readonly ApiService Workflows = new(V1.Workflows.Descriptor, static node => new WorkflowsService(node));
-    private static readonly ApiService Workers = new(V1.Workers.Descriptor, static node => new WorkersService(node));
-    private static readonly ApiService Cluster = new(V1.Cluster.Descriptor, static node => new ClusterService(NodeParts.Of(node)));
-    private static readonly ApiService Schedules = new(V1.Schedules.Descriptor, static node => new SchedulesService(node));
-    private static readonly ApiService Namespaces = new(V1.Namespaces.Descriptor, static node => new NamespacesService(node));
-    private static readonly ApiService Peer = new(V1.Peer.Descriptor, static node => new PeerService(NodeParts.Of(node)));
-    private static readonly ApiService Join = new(V1.Join.Descriptor, static node => new JoinService(NodeParts.Of(node)));
+    private static readonly ApiService Workflows =
+        new(nameof(V1.Workflows), static () => V1.Workflows.Descriptor, static node => new WorkflowsService(node));
+
+    private static readonly ApiService Workers =
+        new(nameof(V1.Workers), static () => V1.Workers.Descriptor, static node => new WorkersService(node));
+
+    private static readonly ApiService Cluster =
+        new(nameof(V1.Cluster), static () => V1.Cluster.Descriptor, static node => new ClusterService(NodeParts.Of(node)));
+
+    private static readonly ApiService Schedules =
+        new(nameof(V1.Schedules), static () => V1.Schedules.Descriptor, static node => new SchedulesService(node));
+
+    private static readonly ApiService Namespaces =
+        new(nameof(V1.Namespaces), static () => V1.Namespaces.Descriptor, static node => new NamespacesService(node));
+
+    private static readonly ApiService Peer =
+        new(nameof(V1.Peer), static () => V1.Peer.Descriptor, static node => new PeerService(NodeParts.Of(node)));
+
+    private static readonly ApiService Join =
+        new(nameof(V1.Join), static () => V1.Join.Descriptor, static node => new JoinService(NodeParts.Of(node)));
 
     private static readonly int[] UsualRefusals = [400, 404, 429, 503, 504], ListRefusals = [400, 429, 503, 504];
 
@@ -65,7 +78,7 @@ internal static class ApiMethods
                         + "with an HttpProblem as data, when the stream cannot continue."),
                     (204, "The workflow has ended, and nothing has changed since the last event."),
                 ],
-            }) { Answer = HttpAnswers.WatchAsync },
+            }) { Answer = HttpAnswers.WatchAsync, IsWatch = true },
         new(Workflows, nameof(WorkflowsService.CancelWorkflow), Role.Submit,
             Post(OneWorkflow + "/cancel", "Cancels a workflow. A finished workflow does not change.")),
         new(Workflows, nameof(WorkflowsService.CancelByKey), Role.Submit,
@@ -127,7 +140,7 @@ internal static class ApiMethods
             Get("/v1/cluster/ring", "Returns the ring as the answering node sees it, and the owners of a workflow.", [400, 503])),
         new(Cluster, nameof(ClusterService.RemoveMember), Role.Operate,
             Post("/v1/cluster/members/{member}/remove", "Removes a dead member from the cluster permanently.")),
-        new(Cluster, nameof(ClusterService.WatchMembers), Role.Read),
+        new(Cluster, nameof(ClusterService.WatchMembers), Role.Read) { IsWatch = true },
         new(Cluster, nameof(ClusterService.Drain), Role.Operate),
         new(Cluster, nameof(ClusterService.Leave), Role.Operate),
         new(Cluster, nameof(ClusterService.Elect), Role.Operate) { Audience = Audience.UsersAndNodes },
@@ -136,7 +149,7 @@ internal static class ApiMethods
         new(Cluster, nameof(ClusterService.UseKey), Role.Admin) { Audience = Audience.UsersAndNodes },
         new(Cluster, nameof(ClusterService.RemoveKey), Role.Admin) { Audience = Audience.UsersAndNodes },
         new(Cluster, nameof(ClusterService.RevokeToken), Role.Admin),
-        new(Cluster, nameof(ClusterService.Backup), Role.Admin),
+        new(Cluster, nameof(ClusterService.Backup), Role.Admin) { IsWatch = true },
         new(Cluster, nameof(ClusterService.ResumeCluster), Role.Operate,
             Post("/v1/cluster/resume", "Ends the pause in which a restored cluster starts.", ListRefusals)),
 
@@ -167,8 +180,7 @@ internal static class ApiMethods
         new(Peer, nameof(PeerService.Ping), Role.None) { Audience = Audience.Nodes },
     ];
 
-    private static readonly Dictionary<string, ApiMethod> ByPath =
-        All.ToDictionary(static method => $"/{method.Descriptor.Service.FullName}/{method.Descriptor.Name}");
+    private static readonly Dictionary<string, ApiMethod> ByPath = All.ToDictionary(static method => method.Path);
 
     /// <summary>The row of a method of gRPC; null for one that is not in the protos.</summary>
     public static ApiMethod? Find(IMethod method) => ByPath.GetValueOrDefault(method.FullName);

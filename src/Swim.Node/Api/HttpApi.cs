@@ -1,5 +1,5 @@
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Net.Http.Headers;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
@@ -37,7 +37,7 @@ internal sealed class HttpApi
     public IReadOnlyList<HttpRoute> Routes { get; }
 
     /// <summary>Serves the routes.</summary>
-    public void Map(WebApplication web, NamespaceRules rules)
+    public void Map(IEndpointRouteBuilder web, NamespaceRules rules)
     {
         foreach (var route in Routes.SelectMany(new NamespaceRouting(rules).Apply)) route.Map(web);
     }

@@ -1,7 +1,9 @@
 using Google.Protobuf.Reflection;
 using Grpc.Reflection;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.HealthV1;
 using Swim.V1;
@@ -16,7 +18,7 @@ internal static class StandardServices
         ["swim.v1.Workflows", "swim.v1.Cluster", "swim.v1.Workers", "swim.v1.Schedules", "swim.v1.Namespaces"];
 
     // Not the service between nodes.
-    private static readonly FileDescriptor[] Shown =
+    private static FileDescriptor[] Shown =>
     [
         WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor, HealthReflection.Descriptor,
         SchedulesReflection.Descriptor, NamespacesReflection.Descriptor,
@@ -27,14 +29,14 @@ internal static class StandardServices
     public static void Add(IServiceCollection services)
     {
         services.AddGrpcHealthChecks(static health => Array.ForEach(Named, name => health.Services.Map(name, static _ => true))).AddCheck<Readiness>("ready");
-        // The shortest that it takes: so late a watch tells of a change. Of the end it tells at once.
-        services.Configure<HealthCheckPublisherOptions>(static watches => (watches.Delay, watches.Period) = (TimeSpan.Zero, TimeSpan.FromSeconds(1)));
-        var descriptors = Shown.SelectMany(static file => file.Services).ToList();
-        services.AddSingleton(new ReflectionServiceImpl(descriptors)).AddSingleton(new ReflectionV1ServiceImpl(descriptors)).AddGrpcReflection();
+        services.RemoveAll<IHealthCheckPublisher>().AddHostedService<HealthPublisher>();
+        services.AddSingleton(static _ => new ReflectionServiceImpl(Shown.SelectMany(static file => file.Services)));
+        services.AddSingleton(static _ => new ReflectionV1ServiceImpl(Shown.SelectMany(static file => file.Services)));
+        services.AddGrpcReflection();
     }
 
     /// <summary>Serves them.</summary>
-    public static void Map(WebApplication web)
+    public static void Map(IEndpointRouteBuilder web)
     {
         web.MapGrpcHealthChecksService();
         web.MapGrpcService<HealthList>();

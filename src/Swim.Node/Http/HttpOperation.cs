@@ -9,11 +9,14 @@ namespace Swim.Node.Http;
 /// <param name="Summary">One sentence.</param>
 internal record HttpOperation(string Method, string Pattern, string Summary)
 {
+    /// <summary>Gives the method of the protos that it stands for, if there is one.</summary>
+    public Func<MethodDescriptor>? Describe { get; init; }
+
     /// <summary>Its fields come from the path, the query and, where there is one, the body; null: it has none.</summary>
-    public MessageDescriptor? Request { get; init; }
+    public MessageDescriptor? Request => Describe?.Invoke().InputType;
 
     /// <summary>What it answers; null: text.</summary>
-    public MessageDescriptor? Response { get; init; }
+    public MessageDescriptor? Response => Describe?.Invoke().OutputType;
 
     /// <summary>Of the answer.</summary>
     public string ContentType { get; init; } = ProtoJson.ContentType;

@@ -1,6 +1,6 @@
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.WebUtilities;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
@@ -18,7 +18,7 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
 {
     private static readonly TimeSpan CookieLife = TimeSpan.FromHours(12);
 
-    public void Map(WebApplication web)
+    public void Map(IEndpointRouteBuilder web)
     {
         Route(HttpMethods.Get, "/login", "GetPage", static http => AssetFiles.TryServe(http) ?? FormAsync(http.Features.Get<ApiCall>()!));
         Route(HttpMethods.Post, "/login", "Login", LoginAsync);

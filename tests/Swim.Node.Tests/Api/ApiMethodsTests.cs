@@ -33,4 +33,11 @@ public sealed class ApiMethodsTests
     [Fact]
     public void Only_following_and_a_backup_count_as_a_watch() => Assert.Equal(
         ["WatchWorkflow", "WatchMembers", "Backup"], ApiMethods.All.Where(static one => one.Rule.IsWatch).Select(static one => one.Rule.Name));
+
+    [Fact]
+    public void Each_row_agrees_with_its_descriptor() => Assert.All(ApiMethods.All, static row =>
+    {
+        Assert.Equal($"/{row.Descriptor.Service.FullName}/{row.Descriptor.Name}", row.Path);
+        Assert.Equal(row.Descriptor is { IsServerStreaming: true, IsClientStreaming: false }, row.IsWatch);
+    });
 }

@@ -91,7 +91,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
                 StatusCode.ResourceExhausted, "RESOURCE_EXHAUSTED", $"A request can have {GrpcSetup.RequestBytesMax} bytes.");
         try
         {
-            await serve(api, api.Descriptor.InputType.Parser.ParseFrom(request), context).WaitAsync(_ending.Token).ConfigureAwait(false);
+            await serve(api, api.ParseRequest(node, request), context).WaitAsync(_ending.Token).ConfigureAwait(false);
             return null;
         }
         catch (Exception) when (_ending.IsCancellationRequested)
