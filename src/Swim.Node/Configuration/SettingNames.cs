@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Swim.Node.Configuration;
@@ -13,7 +12,7 @@ internal static partial class SettingNames
 
     /// <summary><c>GrpcPort</c> for <c>--grpc-port</c>.</summary>
     public static string KeyOf(NodeSetting setting) =>
-        string.Concat(setting.Name.Split('-').Select(CultureInfo.InvariantCulture.TextInfo.ToTitleCase));
+        string.Concat(setting.Name.Split('-').Select(static word => char.ToUpperInvariant(word[0]) + word[1..]));
 
     /// <summary>A message for an application. What stands in quotes is a command or a user's text, and stays.</summary>
     public static string InPlaceOfFlags(string message) => !message.Contains("--", StringComparison.Ordinal)

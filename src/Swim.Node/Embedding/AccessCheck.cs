@@ -13,9 +13,13 @@ namespace Swim.Node.Embedding;
 /// </summary>
 internal sealed class AccessCheck : IStartupFilter
 {
+    /// <summary>True once the API is mapped. Until then the check is left out, since it builds all endpoints of the application.</summary>
+    public bool IsNeeded { get; set; }
+
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
         next(app);
+        if (!IsNeeded) return;
         var services = app.ApplicationServices;
         if (services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy is not null) return;
         if (services.GetService<EndpointDataSource>()?.Endpoints.Any(IsUndecided) == true)

@@ -35,7 +35,8 @@ public static class SwimNodeRegistration
         services.AddSingleton<EmbeddedNode>().AddHostedService(static all => all.GetRequiredService<EmbeddedNode>());
         services.AddSingleton<IOwnNode>(static all => all.GetRequiredService<EmbeddedNode>());
         services.AddSingleton<ILocalNodes>(static all => all.GetRequiredService<IOwnNode>());
-        services.AddSingleton<IStartupFilter, AccessCheck>().AddHealthChecks().AddCheck<IOwnNode>(SwimWorkerRegistration.Name);
+        services.AddSingleton<AccessCheck>().AddSingleton<IStartupFilter>(static all => all.GetRequiredService<AccessCheck>());
+        services.AddHealthChecks().AddCheck<IOwnNode>(SwimWorkerRegistration.Name);
         services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IOwnNode>(static (client, node) => node.Configure(client));
         // Also without a schedule in the code: the last one may just have been taken out.
         ScheduleKeeper.AddTo(services);
@@ -76,7 +77,10 @@ public static class SwimNodeRegistration
         group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(
                 context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));
-        return group.WithMetadata(new AccessCheck());
+        // A test cluster that stands in for the servers of a worker has no such check.
+        var check = endpoints.ServiceProvider.GetService<AccessCheck>() ?? new AccessCheck();
+        check.IsNeeded = true;
+        return group.WithMetadata(check);
 
         IEndpointConventionBuilder MapRoute(HttpRoute route, bool isChange)
         {

@@ -11,8 +11,9 @@ internal static class ProcessGauges
 
     public static void AddTo(Meter meter)
     {
-        var started = StartedUnixSeconds();
-        meter.CreateObservableGauge("process_start_time_seconds", () => started, description: "When the process started, in seconds since 1970.");
+        var started = new Lazy<double>(StartedUnixSeconds);
+        meter.CreateObservableGauge(
+            "process_start_time_seconds", () => started.Value, description: "When the process started, in seconds since 1970.");
         meter.CreateObservableCounter("process_cpu_seconds_total", static () => Environment.CpuUsage.TotalTime.TotalSeconds, description: "Processor time of the process.");
         meter.CreateObservableGauge("process_resident_memory_bytes", static () => Environment.WorkingSet, description: "Memory of the process.");
         meter.CreateObservableGauge("process_open_fds", MeasureOpenFiles, description: "Files and sockets that the process has open.");

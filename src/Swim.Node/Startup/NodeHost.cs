@@ -172,7 +172,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     private async Task StartAsync(CancellationToken cancellation)
     {
-        _ = WarmUp.BeginAsync();
+        // A node that is alone in its application is called without a socket.
+        var expectsCalls = _loggers is null || _options.Seeds.Count > 0 || _options.Discovery is not null;
+        _ = expectsCalls ? WarmUp.OfClusterAsync() : WarmUp.OfOneNodeAsync();
         _web = BuildWeb();
         MeasureFromHere();
         _disk = LinuxDisk.OpenDirectory(Path.GetFullPath(_options.DataDirectory));
@@ -207,7 +209,7 @@ public sealed class NodeHost : IAsyncDisposable
         });
         var udp = new UdpPort(IPAddress.Parse(_options.Bind), _options.UdpPort, _counters, _metrics.Peers);
         UdpPort = udp.Port;
-        MapServices();
+        MapServices(expectsCalls);
         _connectionFaults = new ConnectionFaults(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
         // Requests wait for the node until it has published itself: the ports must be known before.
         await _web.StartAsync(cancellation).ConfigureAwait(false);
@@ -364,7 +366,7 @@ public sealed class NodeHost : IAsyncDisposable
         if (_options.HasTls) new TlsPort(() => _security!, _counters).Serve(listen);
     }
 
-    private void MapServices()
+    private void MapServices(bool expectsCalls)
     {
         ServerRefusals.AddTo(_web.Services.GetRequiredService<DiagnosticListener>());
         _web.Use(ConnectionPlaces.KeepPlaceAsync);
@@ -372,27 +374,35 @@ public sealed class NodeHost : IAsyncDisposable
         _web.Use(ErrorTrailer.InvokeAsync);
         if (_security is not null) Guard(_security);
         _web.Use(HttpFailures.InvokeAsync);
-        _web.Use(new HostGuard(_options).InvokeAsync);
+        var hosts = new Lazy<HostGuard>(() => new HostGuard(_options));
+        _web.Use((HttpContext http, RequestDelegate next) => hosts.Value.InvokeAsync(http, next));
         var large = new LargeRequests(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         _web.Use((http, next) => large.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next));
-        _web.MapGrpcService<WorkflowsService>();
-        _web.MapGrpcService<ClusterService>();
-        _web.MapGrpcService<PeerService>();
-        _web.MapGrpcService<WorkersService>();
-        _web.MapGrpcService<SchedulesService>();
-        _web.MapGrpcService<NamespacesService>();
-        StandardServices.Map(_web);
-        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _page.Route)
-            .Map(_web, new(_options.HttpNamespace));
-        MapPage();
+        if (expectsCalls) MapEndpoints(_web);
+        else ((IEndpointRouteBuilder)_web).DataSources.Add(new LazyEndpoints(_web, MapEndpoints));
     }
 
-    private void MapPage()
+    private void MapEndpoints(IEndpointRouteBuilder routes)
+    {
+        if (_security is not null) routes.MapGrpcService<JoinService>();
+        routes.MapGrpcService<WorkflowsService>();
+        routes.MapGrpcService<ClusterService>();
+        routes.MapGrpcService<PeerService>();
+        routes.MapGrpcService<WorkersService>();
+        routes.MapGrpcService<SchedulesService>();
+        routes.MapGrpcService<NamespacesService>();
+        StandardServices.Map(routes);
+        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _page.Route)
+            .Map(routes, new(_options.HttpNamespace));
+        MapPage(routes);
+    }
+
+    private void MapPage(IEndpointRouteBuilder routes)
     {
         var login = _options.Tls == TlsMode.On ? new LoginPages(_parts.Task, _security!, _options.Clock) : null;
-        login?.Map(_web);
+        login?.Map(routes);
         var routing = new NamespaceRouting(new(_options.HttpNamespace));
-        foreach (var route in new WebSite(login is null ? AnybodyAsync : login.VisitorOfAsync).Routes) routing.Ruled(route).Map(_web);
+        foreach (var route in new WebSite(login is null ? AnybodyAsync : login.VisitorOfAsync).Routes) routing.Ruled(route).Map(routes);
 
         async Task<Visitor?> AnybodyAsync(HttpContext http) =>
             Visitor.Of(http, await _parts.Task.WaitAsync(http.RequestAborted).ConfigureAwait(false), isInApplication: false);
@@ -406,7 +416,6 @@ public sealed class NodeHost : IAsyncDisposable
             await _parts.Task.ConfigureAwait(false);
             await security.Gate.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next).ConfigureAwait(false);
         });
-        _web.MapGrpcService<JoinService>();
     }
 
     private void OnFullChanged(bool isFull)

@@ -14,34 +14,40 @@ using Swim.Node.Workers.Http;
 namespace Swim.Node.Startup;
 
 /// <summary>
-/// Runs one workflow on three cores in memory, without disk or network. The runtime compiles meanwhile what could not be compiled ahead,
+/// Runs one workflow on cores in memory, without disk or network. The runtime compiles meanwhile what could not be compiled ahead,
 /// so the first real workflow does not wait for that.
 /// </summary>
-internal sealed class WarmUp
+internal sealed class WarmUp(int nodes, string document, string format)
 {
     private const int TimersMax = 1_000;
 
-    private const string Document = """
+    private const string Yaml = """
         tasks:
           - { id: a, tool: "builtin:delay", arguments: { ms: 1, value: 1 } }
           - { id: b, tool: "builtin:echo", arguments: { value: "$OUTPUT[a]" } }
         output: $OUTPUT[b]
         """;
 
-    private static readonly Lazy<Task<V1.Workflow?>> Once = new(static () => Task.Run(new WarmUp().RunAsync));
+    private const string Json = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}],"output":"$OUTPUT[a]"}""";
 
-    private readonly Dictionary<NodeId, StateKernel> _kernels = new NodeId[] { new(1), new(2), new(3) }.ToDictionary(
-        static id => id,
-        static id => new StateKernel(id, new ReplicaCore(new ReplicaSettings(id, 1), new Prng(id.Value)), new SchedulerCore(4)));
+    private static readonly Lazy<Task<V1.Workflow?>> OfCluster = Once(3, Yaml, "yaml");
+    private static readonly Lazy<Task<V1.Workflow?>> OfOneNode = Once(1, Json, "json");
 
+    private readonly Dictionary<NodeId, StateKernel> _kernels = [];
     private readonly PriorityQueue<(NodeId Node, NodeTimer Timer), long> _timers = new();
     private long _ticks;
     private Reply? _reply;
 
     private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
 
-    /// <summary>Begins it, once in a process. Gives the workflow as it ended.</summary>
-    public static Task<V1.Workflow?> BeginAsync() => Once.Value;
+    /// <summary>Begins it with three nodes, once in a process. Gives the workflow as it ended.</summary>
+    public static Task<V1.Workflow?> OfClusterAsync() => OfCluster.Value;
+
+    /// <summary>Does the same without replication and YAML, which the single instance of an application may never need.</summary>
+    public static Task<V1.Workflow?> OfOneNodeAsync() => OfOneNode.Value;
+
+    private static Lazy<Task<V1.Workflow?>> Once(int nodes, string document, string format) =>
+        new(() => Task.Run(new WarmUp(nodes, document, format).RunAsync));
 
     private static async Task<AttemptOutcome> RunAsync(StartTask task)
     {
@@ -53,6 +59,12 @@ internal sealed class WarmUp
 
     private async Task<V1.Workflow?> RunAsync()
     {
+        for (var number = 1UL; _kernels.Count < nodes; number++)
+        {
+            var node = new NodeId(number);
+            _kernels[node] = new StateKernel(node, new ReplicaCore(new ReplicaSettings(node, 1), new Prng(number)), new SchedulerCore(4));
+        }
+
         var meta = new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = LanguageLevel.Spoken };
         var members =
             _kernels.Keys.ToImmutableSortedDictionary(static id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive, meta));
@@ -62,7 +74,7 @@ internal sealed class WarmUp
             kernel.OnMembers(Now, new MembersSnapshot(1, members, 1));
         }
 
-        var definition = CanonicalWorkflow.Write(WorkflowDocument.Read(Document, "yaml", new ReaderOptions()).Definition!);
+        var definition = CanonicalWorkflow.Write(WorkflowDocument.Read(document, format, new ReaderOptions()).Definition!);
         var id = WorkflowId.FromKey("default", "key", definition, []);
         await AskAsync(new SubmitCommand(id, "default", "key", definition, default, AckLevel.K)).ConfigureAwait(false);
         await AskAsync(new GetCommand("default", id, TimeSpan.FromSeconds(10))).ConfigureAwait(false);
