@@ -9,7 +9,7 @@ namespace Swim.Benchmarks;
 /// <param name="Name">In the report.</param>
 /// <param name="Command">What starts a member of that name; given the address to join (null for the first) and a folder of its own.</param>
 /// <param name="Ready">The line of a member that is there; its group "address" is what others join.</param>
-/// <param name="Joined">The line that says that another joined; its group "name" is whom.</param>
+/// <param name="Joined">The line that says that another joined or came back; its group "name" is whom.</param>
 /// <param name="Failed">The same of one that failed.</param>
 /// <param name="Threads">The names of the threads that run membership alone, where there are such.</param>
 public sealed record AgentKind(
@@ -24,7 +24,7 @@ public sealed record AgentKind(
             "--grpc-port", "0", "--http-port", "0", "--udp-port", "0", .. join is null ? Array.Empty<string>() : ["--seeds", join],
         ],
         new Regex("^ready .*\\bgrpc=(?<address>[^ ]+)"),
-        new Regex(@"\[1001\] (?<name>[^ ]+) \([0-9a-f]+\) joined"),
+        new Regex(@"\[1001\] (?<name>[^ ]+) \([0-9a-f]+\) (joined|is alive)"),
         new Regex(@"\[1001\] (?<name>[^ ]+) \([0-9a-f]+\) is dead"),
         ["swim-membership", "swim-udp"]);
 

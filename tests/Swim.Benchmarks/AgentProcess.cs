@@ -44,22 +44,23 @@ internal sealed class AgentProcess : IDisposable
     /// <summary>What others join; null before it said so.</summary>
     public string? Address => _address;
 
-    /// <summary>How many others it has seen join.</summary>
-    public int Known => _joined.Count(other => other.Key != Name);
+    /// <summary>Null while it runs.</summary>
+    public int? ExitCode => _process.HasExited ? _process.ExitCode : null;
+
+    /// <summary>True if it has seen that one join, and does not take it for dead now.</summary>
+    public bool Knows(string name) => _joined.ContainsKey(name) && !_failed.ContainsKey(name);
 
     /// <summary>When it saw the latest of them, or of those given: null where one is missing.</summary>
     public long? LastJoin(IEnumerable<string> names) => Last(_joined, names);
 
-    /// <summary>When it found that one failed; null before.</summary>
+    /// <summary>When it found that one failed; null before, and once that one is back.</summary>
     public long? FailureOf(string name) => Last(_failed, [name]);
 
     /// <summary>Seconds of processor that it has used, or those of its threads alone that run membership.</summary>
     public double CpuSeconds(bool ofMembership)
     {
-        var stats = ofMembership
-            ? Directory.GetDirectories(Of("task")).Where(task => _kind.Threads.Contains(File.ReadAllText($"{task}/comm").Trim())).Select(static task => $"{task}/stat")
-            : [Of("stat")];
-        return stats.Sum(static stat => TicksOf(File.ReadAllText(stat))) / TicksPerSecond;
+        var ticks = ofMembership ? Directory.GetDirectories(Of("task")).Sum(MembershipTicksOf) : TicksOf(File.ReadAllText(Of("stat")));
+        return ticks / TicksPerSecond;
     }
 
     /// <summary>Memory that it holds, in MB of a million bytes.</summary>
@@ -105,6 +106,19 @@ internal sealed class AgentProcess : IDisposable
         return double.Parse(fields[11], CultureInfo.InvariantCulture) + double.Parse(fields[12], CultureInfo.InvariantCulture);
     }
 
+    private double MembershipTicksOf(string thread)
+    {
+        try
+        {
+            return _kind.Threads.Contains(File.ReadAllText($"{thread}/comm").Trim()) ? TicksOf(File.ReadAllText($"{thread}/stat")) : 0;
+        }
+        catch (IOException)
+        {
+            // A thread of the pool or of the compiler has ended since it was listed.
+            return 0;
+        }
+    }
+
     private string Of(string file) => string.Create(CultureInfo.InvariantCulture, $"/proc/{_process.Id}/{file}");
 
     private void Read(string? line)
@@ -113,8 +127,14 @@ internal sealed class AgentProcess : IDisposable
         var now = Stopwatch.GetTimestamp();
         _lastWords.Enqueue(line);
         if (_lastWords.Count > 10) _lastWords.TryDequeue(out _);
-        if (_kind.Joined.Match(line) is { Success: true } joined) _joined.TryAdd(joined.Groups["name"].Value, now);
+        if (_kind.Joined.Match(line) is { Success: true } joined) OnAlive(joined.Groups["name"].Value, now);
         else if (_kind.Failed.Match(line) is { Success: true } failed) _failed.TryAdd(failed.Groups["name"].Value, now);
         else if (_address is null && _kind.Ready.Match(line) is { Success: true } ready) (ReadyTicks, _address) = (now, ready.Groups["address"].Value);
+    }
+
+    private void OnAlive(string name, long now)
+    {
+        _joined.TryAdd(name, now);
+        _failed.TryRemove(name, out _);
     }
 }

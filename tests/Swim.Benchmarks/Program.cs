@@ -87,9 +87,10 @@ if (args is ["gossip", var compiled])
 
 if (args is ["membership", var ofCommit, var folder, var dll, .. var serf])
 {
-    var membership = new MembershipBenchmark(folder, [AgentKind.Swim(dll), .. serf.Select(AgentKind.Serf)]).Run();
-    Report.Write(Console.Out, "membership", ofCommit, membership);
-    return membership.All(measure => measure.IsReached) ? 0 : 1;
+    var clusters = new MembershipBenchmark(folder, [AgentKind.Swim(dll), .. serf.Select(AgentKind.Serf)]);
+    var membership = clusters.Run();
+    Report.Write(Console.Out, "membership", ofCommit, membership, clusters.Failures);
+    return clusters.Failures.Count == 0 && membership.All(measure => measure.IsReached) ? 0 : 1;
 }
 
 if (args is ["serve", var served, var joined, var data, .. var retention])
