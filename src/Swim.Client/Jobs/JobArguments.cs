@@ -42,7 +42,7 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
     public string? Form { get; private init; }
 
     /// <summary>The argument that holds each input of the handler. Null where the members of a record are the arguments.</summary>
-    private IReadOnlyList<string>? Names { get; init; }
+    private string[]? Names { get; init; }
 
     /// <summary><paramref name="reserved"/> is the name that <see cref="InputWith"/> will add, if any.</summary>
     /// <exception cref="ArgumentException">A value cannot be passed as JSON, or all are too large; the message says which.</exception>

@@ -1,4 +1,3 @@
-using System.Text;
 using Grpc.Core;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;

@@ -57,13 +57,16 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
         Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
 
     // Every job makes these two calls, so they take the shortest way.
-    private IDisposable? CallDirectly(IMethod method, CallOptions options, object request) => request switch
+    private IDisposable? CallDirectly<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, CallOptions options, object request) => request switch
     {
         _ when node.Gate is not null => null,
         V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.CanCarry(submit) =>
-            DirectCallOf(method, options).Start(_submit ??= new WorkflowsService(node).SubmitWorkflow, submit, submit.WaitMs),
+            new DirectCall(this, method.FullName, options)
+                .Start(_submit ??= new WorkflowsService(node).SubmitWorkflow, submit, submit.WaitMs),
         V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.CanCarry(get) =>
-            DirectCallOf(method, options).Start(_get ??= new WorkflowsService(node).GetWorkflow, get, get.WaitMs),
+            new DirectCall(this, method.FullName, options)
+                .Start(_get ??= new WorkflowsService(node).GetWorkflow, get, get.WaitMs),
         _ => null,
     };
 
@@ -81,8 +84,6 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
             return (TResponse)answer!;
         }
     }
-
-    private DirectCall DirectCallOf(IMethod method, CallOptions options) => new(this, method.FullName, options);
 
     private LocalCall CallOf(IMethod method, CallOptions options) =>
         new(node, method, options, closed) { OnEnded = OnEnded, Visitor = Visitor, IsInApplication = IsInApplication };
