@@ -16,6 +16,12 @@ const string Dag = """
     {"id":"d","tool":"load:noop","depends_on":["c"]},{"id":"e","tool":"load:noop","depends_on":["c"]}]}
     """;
 
+if (args is ["idle", ..])
+{
+    await IdleApplication.RunAsync(args.ElementAtOrDefault(1));
+    return;
+}
+
 if (args is ["client", var server])
 {
     using var remote = new SwimClient(new SwimClientOptions { Servers = [ServerAddress.Parse(server)] });

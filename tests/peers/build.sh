@@ -42,6 +42,7 @@ cat >"$work/app/swim-load.csproj" <<XML
     <RestorePackagesPath>$work/packages</RestorePackagesPath>
   </PropertyGroup>
   <ItemGroup>
+    <FrameworkReference Include="Microsoft.AspNetCore.App" />
     <PackageReference Include="Swim.Node" Version="[$(sed -nE 's#.*<Version>(.+)</Version>.*#\1#p' "$checkout/Directory.Build.props")]" />
   </ItemGroup>
 </Project>

@@ -46,6 +46,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         if (parts.Contains("million")) await RunPartAsync(MillionAsync);
         if (parts.Contains("burst")) await BurstsAsync();
         if (parts.Contains("methods")) await MethodsAsync();
+        if (parts.Contains("idle")) await IdleAsync();
         await OthersAsync(parts);
         return _measures;
     }
