@@ -55,4 +55,7 @@ internal enum Feature
     SeparateStart,
     CutLog,
     UnreadableHistory,
+
+    // This setting makes a few workflows take as many turns as a large backlog does.
+    SmallSteps,
 }

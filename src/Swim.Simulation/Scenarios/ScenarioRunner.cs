@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Everything;
 using Swim.Simulation.Network;
 using Swim.Simulation.Pods;
 using Swim.Simulation.Workers;
@@ -26,6 +27,12 @@ public static class ScenarioRunner
         if (spares > 0) cluster.Deployment = new Deployment(cluster, spares);
         prepare?.Invoke(cluster);
         if (plan.MemoryBytes < MemoryShares.Unbounded) cluster.World.Settings = drawn => drawn with { MemoryBytes = plan.MemoryBytes };
+        if (plan.Features?.Contains(Feature.SmallSteps) == true)
+        {
+            var usual = cluster.World.Settings;
+            cluster.World.Settings = drawn => usual(drawn) with { StepWorkflows = 1 };
+        }
+
         cluster.World.Forgetting = plan.Forgetting;
         cluster.World.Replicas = plan.Replicas;
         cluster.World.WritersFull = plan.WritersFull;

@@ -26,7 +26,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
 
     public static IReadOnlyList<string> Parts { get; } =
         [
-        "one", "three", "fresh", "even", "sustained", "waiting", "million", "burst", "methods",
+        "one", "three", "fresh", "even", "sustained", "waiting", "million", "burst", "idle", "methods",
         .. Peers.Select(static peer => peer.Name).Distinct(),
     ];
 
