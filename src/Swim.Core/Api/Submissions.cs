@@ -37,8 +37,7 @@ internal sealed class Submissions(
         var isKnown = store.Find(submit.Id)?.IsComplete == true;
         if (!isKnown && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))
         {
-            var admit = new AdmitCommand(submit.Namespace, submit.Id, store.Read(submit.Definition)?.Tasks.Count ?? 0);
-            relay.AskForPart(admit, reply => asker.Answer(call, reply as Refused ?? ServeAdmitted(asker, submit)));
+            AskToAdmit(asker, submit);
             return null;
         }
 
@@ -59,6 +58,12 @@ internal sealed class Submissions(
     {
         Holder = holder,
     };
+
+    private void AskToAdmit(Origin asker, SubmitCommand submit)
+    {
+        var admit = new AdmitCommand(submit.Namespace, submit.Id, store.Read(submit.Definition)?.Tasks.Count ?? 0);
+        relay.AskForPart(admit, reply => asker.Answer(call, reply as Refused ?? ServeAdmitted(asker, submit)));
+    }
 
     private Reply? ServeAdmitted(Origin asker, SubmitCommand submit)
     {

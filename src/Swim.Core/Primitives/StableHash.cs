@@ -14,7 +14,13 @@ public static class StableHash
     public static ulong Of(ReadOnlySpan<byte> bytes, ulong seed = 0) => XxHash64.HashToUInt64(bytes, (long)seed);
 
     /// <summary>64 bits of the UTF-8 form of <paramref name="text"/>.</summary>
-    public static ulong Of(string text, ulong seed = 0) => Of(Encoding.UTF8.GetBytes(text), seed);
+    public static ulong Of(string text, ulong seed = 0)
+    {
+        const int OnStackMax = 128;
+        ArgumentNullException.ThrowIfNull(text);
+        Span<byte> bytes = stackalloc byte[OnStackMax];
+        return Of(Encoding.UTF8.TryGetBytes(text, bytes, out var length) ? bytes[..length] : Encoding.UTF8.GetBytes(text), seed);
+    }
 
     /// <summary>64 bits of two numbers.</summary>
     public static ulong Of(ulong first, ulong second, ulong seed = 0)

@@ -40,7 +40,7 @@ public sealed class RunState
 
     private RunState(WorkflowCells cells, WorkflowDefinition definition)
     {
-        (_cells, Definition, _dependents) = (cells, definition, new Dependents(definition));
+        (_cells, Definition, _dependents) = (cells, definition, definition.Dependents);
         _states = new TaskState[definition.Tasks.Count];
         Array.Fill(_states, TaskState.Pending);
         _counts[(int)TaskState.Pending] = _states.Length;
@@ -113,7 +113,7 @@ public sealed class RunState
     public static RunState Of(WorkflowCells cells, WorkflowDefinition definition)
     {
         var run = new RunState(cells, definition);
-        foreach (var task in definition.TopologicalOrder) run.Follow(task);
+        for (var at = 0; at < definition.TopologicalOrder.Count; at++) run.Follow(definition.TopologicalOrder[at]);
         return run;
     }
 

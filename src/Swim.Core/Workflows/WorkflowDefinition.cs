@@ -107,6 +107,9 @@ public sealed record WorkflowDefinition(
     internal IReadOnlyList<int> Added =>
         field ??= Shared?.Added ?? (Template is null ? AddedTasks.Among(Tasks, static task => (task.Id, task.Tool)) : []);
 
+    /// <summary>All its runs share these.</summary>
+    internal Dependents Dependents => field ??= Shared?.Dependents ?? new(this);
+
     /// <summary>The ID of a task as the document has it.</summary>
     internal string WrittenIdOf(int task) => (Template?.Tasks[task % Width] ?? Tasks[task]).Id;
 

@@ -372,7 +372,9 @@ internal sealed class StateLoop : IDisposable
                 return null;
             }
 
-            var reply = await answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
+            using var waiting = cancellation.UnsafeRegister(
+                static (source, token) => ((TaskCompletionSource<Reply>)source!).TrySetCanceled(token), answer);
+            var reply = await answer.Task.ConfigureAwait(false);
             _metrics.Tasks.Answered(reply, HostClock.Now.Since(asked.Ticks));
             Tell(command, reply);
             return reply;

@@ -80,7 +80,7 @@ public static class CellPayloads
     private static string? _lastNamespace;
 
     /// <summary>Bytes of a definition.</summary>
-    public static byte[] Encode(DefinitionValue value) => Write((ref MessagePackWriter writer) =>
+    public static byte[] Encode(DefinitionValue value) => Write(value, static (ref writer, value) =>
     {
         writer.WriteArrayHeader(value.Terms is not null ? FieldsWithTerms : value.Voters.Count == 0 ? 5 : 6);
         writer.Write(value.Namespace);
@@ -100,7 +100,7 @@ public static class CellPayloads
         && reader.ReadArrayHeader() >= FieldsWithTerms;
 
     /// <summary>Bytes of a plan.</summary>
-    public static byte[] Encode(Blob plan) => Write((ref MessagePackWriter writer) => plan.Write(ref writer));
+    public static byte[] Encode(Blob plan) => Write(plan, static (ref writer, plan) => plan.Write(ref writer));
 
     /// <summary>Bytes of a cell whose key says all.</summary>
     internal static byte[] Empty => Write(static (ref writer) => writer.WriteArrayHeader(0));
@@ -123,7 +123,7 @@ public static class CellPayloads
     public static byte[] Encode(WorkflowPhase phase) => Write((ref MessagePackWriter writer) => writer.Write((byte)phase));
 
     /// <summary>Bytes of a status.</summary>
-    public static byte[] Encode(TaskStatus status) => Write((ref MessagePackWriter writer) => TaskStatusCodec.Write(ref writer, status));
+    public static byte[] Encode(TaskStatus status) => Write(status, TaskStatusCodec.Write);
 
     /// <summary>Bytes of an ended attempt.</summary>
     public static byte[] Encode(AttemptEndValue value) => Write((ref MessagePackWriter writer) =>
@@ -271,10 +271,11 @@ public static class CellPayloads
         var @namespace = ReadNamespace(ref reader);
         var key = reader.ReadString() ?? "";
         var ack = (AckLevel)reader.ReadByte();
-        var value = new DefinitionValue(@namespace, key, ack, Blob.ReadShared(ref reader), Blob.ReadShared(ref reader));
-        if (fields > 5) value = value with { Voters = ReadVoters(ref reader) };
-        var hasTerms = fields >= FieldsWithTerms && reader.NextMessagePackType == MessagePackType.Array;
-        return hasTerms ? value with { Terms = JobTerms.Read(ref reader) } : value;
+        return new DefinitionValue(@namespace, key, ack, Blob.ReadShared(ref reader), Blob.ReadShared(ref reader))
+        {
+            Voters = fields > 5 ? ReadVoters(ref reader) : [],
+            Terms = fields >= FieldsWithTerms && reader.NextMessagePackType == MessagePackType.Array ? JobTerms.Read(ref reader) : null,
+        };
     }
 
     // Summaries and counts keep the name, so the workflows of a namespace should share one string.
@@ -327,13 +328,18 @@ public static class CellPayloads
 
     internal delegate void WriteBody(ref MessagePackWriter writer);
 
-    internal static byte[] Write(WriteBody body)
+    internal delegate void WriteValue<in T>(ref MessagePackWriter writer, T value);
+
+    internal static byte[] Write(WriteBody body) => Write(body, static (ref writer, write) => write(ref writer));
+
+    /// <summary>The same without a closure, for what every job writes.</summary>
+    internal static byte[] Write<T>(T value, WriteValue<T> body)
     {
         // A body may write another payload meanwhile, and then that gets a buffer of its own.
         var buffer = _spare ?? new ArrayBufferWriter<byte>(SpareBytes);
         _spare = null;
         var writer = new MessagePackWriter(buffer);
-        body(ref writer);
+        body(ref writer, value);
         writer.Flush();
         var payload = buffer.WrittenSpan.ToArray();
         buffer.ResetWrittenCount();

@@ -59,9 +59,12 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         _asking.Leave(passage);
         _ahead.Leave(passage);
         // A rate was charged by whoever started it.
-        foreach (var limit in passage.Terms.Limits.Skip(passage.Permits.Count).Where(static one => !one.IsRate))
-            _permits.Want(passage, limit);
-        passage.Permits.ForEach(_permits.Hold);
+        for (var at = passage.Permits.Count; at < passage.Terms.Limits.Count; at++)
+        {
+            if (!passage.Terms.Limits[at].IsRate) _permits.Want(passage, passage.Terms.Limits[at]);
+        }
+
+        foreach (var permit in passage.Permits) _permits.Hold(permit);
     }
 
     /// <summary>The attempt of the task has ended so. The owners of its limits hear of it with the release.</summary>

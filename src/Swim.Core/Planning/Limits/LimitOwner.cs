@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Planning.Queue;
@@ -16,8 +17,8 @@ internal sealed class LimitOwner(ReplicaCall call)
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<LimitKey, OwnedLimit> _limits = [];
-    private readonly FairQueue<PermitLease, OwnedLimit> _waiting = new(call.Settings.Aging, static limit => limit.Key.ToString());
-    private readonly PriorityQueue<PermitLease, long> _expiries = new();
+    private readonly KeyQueue<PermitLease, OwnedLimit> _waiting = new(call.Settings.Aging, static limit => limit.Key.ToString());
+    private readonly PriorityQueue<StrongBox<PermitLease?>, long> _expiries = new();
     private readonly Dictionary<LimitKey, LearnedLimit> _learned = [];
     private readonly Tenure _tenure = new(call);
     private readonly HashSet<OwnedLimit> _changed = [];
@@ -65,7 +66,7 @@ internal sealed class LimitOwner(ReplicaCall call)
     public void Tell()
     {
         FollowOwners();
-        while (_expiries.TryPeek(out _, out var ticks) && ticks <= call.Now.Ticks) Expire(_expiries.Dequeue());
+        while (_expiries.TryPeek(out _, out var ticks) && ticks <= call.Now.Ticks) Expire(_expiries.Dequeue().Value);
         if (_changed.Count == 0) return;
         foreach (var limit in _changed.ToList()) Settle(limit);
         foreach (var leases in _toAnswer.GroupBy(static lease => lease.Planner))
@@ -88,6 +89,7 @@ internal sealed class LimitOwner(ReplicaCall call)
     // Null where the ask renews nothing: it is a release, is outdated, or another planner has the permit.
     private PermitLease? LeaseOf(NodeId planner, PermitAsk ask)
     {
+        if (ask.Step == PermitStep.Release && !_limits.ContainsKey(ask.Id.Key)) return null;
         var limit = Open(ask.Id.Key);
         if (limit.Leases.GetValueOrDefault(ask.Id.Attempt) is { } known)
         {
@@ -119,7 +121,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         // The permit of a cancelled holder goes to the task that it was cancelled for.
         _waiting.Enter(lease, lease.Limit, lease.Ask.OnLimit == OnLimit.CancelRunning ? new(Priority.Critical, 0) : lease.Ask.Precedence);
         if (lease.Ask.OnLimit != OnLimit.Queue) lease.Limit.Impatient.Add(lease);
-        _expiries.Enqueue(lease, call.Now.After(call.Settings.Lease));
+        _expiries.Enqueue(lease.Handle, call.Now.After(call.Settings.Lease));
         return lease.Limit.Leases[lease.Ask.Id.Attempt] = lease;
     }
 
@@ -135,14 +137,14 @@ internal sealed class LimitOwner(ReplicaCall call)
     private void Spend(PermitLease lease, TimeSpan time)
     {
         lease.IsSpent = true;
-        _expiries.Enqueue(lease, lease.UntilTicks = call.Now.After(time));
+        _expiries.Enqueue(lease.Handle, lease.UntilTicks = call.Now.After(time));
     }
 
-    private void Expire(PermitLease lease)
+    private void Expire(PermitLease? lease)
     {
-        if (!lease.IsOpen) return;
+        if (lease is not { IsOpen: true }) return;
         if (lease is { IsSpent: false, IsGranted: true }) lease.UntilTicks = Math.Max(lease.UntilTicks, RespiteOf(lease.Planner));
-        if (lease.UntilTicks > call.Now.Ticks) _expiries.Enqueue(lease, lease.UntilTicks);
+        if (lease.UntilTicks > call.Now.Ticks) _expiries.Enqueue(lease.Handle, lease.UntilTicks);
         // Its attempt may have started unheard.
         else if (lease is { IsSpent: false, IsGranted: true, Limit.Key.Period.Ticks: > 0 }) Spend(lease, lease.Limit.Key.Period);
         else Remove(lease);
@@ -161,12 +163,13 @@ internal sealed class LimitOwner(ReplicaCall call)
 
     private void Decide(OwnedLimit limit)
     {
-        while (_waiting.FirstOf(limit) is { } next && limit.Holders.Count < MaxFor(next.Item))
+        while (_waiting.FirstOf(limit) is { } next && limit.Holders.Count < MaxFor(next))
         {
             _waiting.Serve(next);
-            Grant(next.Item);
+            Grant(next);
         }
 
+        if (limit.Impatient.Count == 0) return;
         foreach (var lease in limit.Impatient.Where(static lease => lease.Ask.OnLimit == OnLimit.CancelNew)) Cancel(lease, null);
         if (limit.Impatient.Count == 0) return;
         foreach (var lease in limit.Displaced(out var newest)) Cancel(lease, $"It is {LimitWords.NameOf(newest.Ask)}.");
@@ -203,6 +206,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         lease.Limit.Leases.Remove(lease.Ask.Id.Attempt);
         lease.Limit.Holders.Remove(lease);
         lease.Limit.Impatient.Remove(lease);
+        lease.Handle.Value = null;
         _changed.Add(lease.Limit);
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -40,6 +41,9 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
     public NodeId Planner => planner;
 
     public PermitAsk Ask => ask;
+
+    /// <summary>Stands for it in the queue of expiries. It is emptied at the release, or each key would stay in memory for a whole lease.</summary>
+    public StrongBox<PermitLease?> Handle => field ??= new(this);
 
     /// <summary>When it was last asked for, by its planner's clock.</summary>
     public long AskedTicks { get; set; } = long.MinValue;

@@ -1,12 +1,10 @@
-using Swim.Core.Planning.Queue;
-
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>Lets only so many passages of each line in at once; the others wait in their order.</summary>
 internal sealed class Turnstile<TLine>(TimeSpan aging)
     where TLine : notnull
 {
-    private readonly FairQueue<Passage, Room> _waiting = new(aging, static room => room.Name);
+    private readonly KeyQueue<Passage, Room> _waiting = new(aging, static room => room.Name);
     private readonly Dictionary<TLine, Room> _rooms = [];
     private readonly Dictionary<Passage, Room> _inside = [];
     private readonly Queue<Room> _changed = [];
@@ -30,7 +28,7 @@ internal sealed class Turnstile<TLine>(TimeSpan aging)
     /// <summary>It is neither inside nor waiting any more.</summary>
     public void Leave(Passage passage)
     {
-        if (!_inside.Remove(passage, out var room) && (room = _waiting.Find(passage)?.Line.Key) is null) return;
+        if (!_inside.Remove(passage, out var room) && (room = _waiting.LineOf(passage)) is null) return;
         _waiting.Leave(passage);
         room.Inside.Remove(passage);
         if (_waiting.FirstOf(room) is not null) _changed.Enqueue(room);
@@ -44,27 +42,27 @@ internal sealed class Turnstile<TLine>(TimeSpan aging)
         {
             if (room.Inside.Count >= room.Max || _waiting.FirstOf(room) is not { } next) continue;
             _waiting.Serve(next);
-            Seat(next.Item, room);
-            return next.Item;
+            Seat(next, room);
+            return next;
         }
 
         return null;
     }
 
     /// <summary>Those that a passage waits for; null where it does not wait here.</summary>
-    public IReadOnlyCollection<Passage>? InTheWayOf(Passage passage) => _waiting.Find(passage)?.Line.Key.Inside;
+    public IReadOnlyCollection<Passage>? InTheWayOf(Passage passage) => _waiting.LineOf(passage)?.Inside;
 
     public void Age(long nowMs) => _waiting.Age(nowMs);
 
     private void Seat(Passage passage, Room room) => (_inside[passage] = room).Inside.Add(passage);
 
-    private Room Open(TLine line, int max) => _rooms.GetValueOrDefault(line) ?? (_rooms[line] = new Room(line, max, $"{++_opened}"));
+    private Room Open(TLine line, int max) => _rooms.GetValueOrDefault(line) ?? (_rooms[line] = new Room(line, max, ++_opened));
 
-    private sealed class Room(TLine line, int max, string name)
+    private sealed class Room(TLine line, int max, long number)
     {
         public TLine Line => line;
         public int Max => max;
-        public string Name => name;
+        public string Name => $"{number}";
         public HashSet<Passage> Inside { get; } = [];
     }
 }

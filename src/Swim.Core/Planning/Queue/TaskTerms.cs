@@ -22,7 +22,7 @@ internal sealed class TaskTerms
         var sinceMs = now.WallMs - (long)cells.WaitOf(task, now).TotalMilliseconds;
         Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
         Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? (cells.Lineage?.Root ?? cells.Id).Place : null;
-        Limits = task.Scheduling.Limits.Count == 0 ? [] : [.. Ordered(task.Scheduling.Limits)];
+        Limits = IsPlain(task.Scheduling.Limits) ? task.Scheduling.Limits : [.. Ordered(task.Scheduling.Limits)];
         if (task.Scheduling.Breaker is { } rule) Breaker = new(cells.Submission!.Namespace, rule with { Category = CategoryOf(rule) });
     }
 
@@ -46,6 +46,9 @@ internal sealed class TaskTerms
 
     /// <summary>Why a key has no value; null where all have one.</summary>
     public TaskFailure? Failure { get; private set; }
+
+    private static bool IsPlain(IReadOnlyList<Limit> limits) =>
+        limits is [] || (limits is [{ Key: var key }] && !ValueTemplate.IsIn(key) && Short(key) == key);
 
     // Of two that turn out to be the same, the stricter counts.
     private IEnumerable<Limit> Ordered(IReadOnlyList<Limit> limits)
