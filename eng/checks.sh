@@ -31,7 +31,7 @@ define_checks() {
   define_check workers scripts/workers.sh scripts/workers.sh samples/workers tests/foreign/node/package*.json \
     protos/swim/v1/workers.proto "$core/Execution/Workers" "$node"/{Workers,Pools,Grpc/Worker{sService,Stream}.cs} src/Swim.Client/Handlers
   define_check mcp scripts/mcp.sh scripts/mcp.sh tests/foreign/mcp "$node"/{Mcp,Pools} src/Swim.Cli/Mcp Directory.Packages.props
-  define_check native-packages scripts/package.sh scripts/package.sh eng/ahead.package.proj "${packaging[@]}"
+  define_check native-packages scripts/package.sh scripts/package.sh eng/ahead.package.proj eng/startup/startup.mibc "${packaging[@]}"
   define_check prometheus scripts/prometheus.sh {scripts,eng}/prometheus.sh tests/foreign/prometheus \
     docs/operations/grafana-dashboard.json "$node"/{Observability,Api/Pages}
   define_check nginx scripts/nginx.sh {scripts,eng}/nginx.sh tests/foreign/python docs/operations/cluster.md "$node"/{Http,Api,Startup}
