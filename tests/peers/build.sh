@@ -8,7 +8,7 @@ cd "$ROOT"
 readonly COMMIT="${1:-}" KEPT="$ROOT/artifacts/load/${1:-today}"
 readonly PROGRAM="$KEPT/swim-load.dll"
 sources=(tests/Swim.Load tests/peers/build.sh)
-if [[ -z $COMMIT ]]; then sources+=(src protos eng/*.pro* Directory.*.props); fi
+if [[ -z $COMMIT ]]; then sources+=(src protos eng/*.pro* eng/startup Directory.*.props); fi
 changed() { find "${sources[@]}" \( -name bin -o -name obj \) -prune -o -type f -newer "$KEPT/built" -print -quit; }
 if [[ -f $KEPT/built && -z "$(changed)" ]]; then
   echo "$PROGRAM"
