@@ -1,21 +1,30 @@
 using Grpc.HealthCheck;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using ServingStatus = Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus;
 
 namespace Swim.Node.Grpc;
 
 /// <summary>
-/// Tells those who watch the health service of a change, within a second. The framework's publisher would build a whole report each
-/// second, which costs an idle node about as much as its state loop.
+/// Tells those who watch the health service of a change, within a second. It starts with the first call of that service,
+/// whereas the framework's publisher would wake the thread pool of every node each second.
 /// </summary>
-internal sealed class HealthPublisher(Readiness readiness, HealthServiceImpl health) : BackgroundService
+internal static class HealthPublisher
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public static HealthServiceImpl Start(IServiceProvider services)
+    {
+        var health = new HealthServiceImpl();
+        var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        _ = PublishAsync(services.GetRequiredService<Readiness>(), health, stopping);
+        return health;
+    }
+
+    private static async Task PublishAsync(Readiness readiness, HealthServiceImpl health, CancellationToken stopping)
     {
         var told = ServingStatus.Unknown;
-        while (!stoppingToken.IsCancellationRequested)
+        while (!stopping.IsCancellationRequested)
         {
             var status = readiness.IsReady ? ServingStatus.Serving : ServingStatus.NotServing;
             if (status != told)
@@ -24,7 +33,7 @@ internal sealed class HealthPublisher(Readiness readiness, HealthServiceImpl hea
                 told = status;
             }
 
-            await Task.Delay(Period, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Period, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -29,7 +29,7 @@ internal static class StandardServices
     public static void Add(IServiceCollection services)
     {
         services.AddGrpcHealthChecks(static health => Array.ForEach(Named, name => health.Services.Map(name, static _ => true))).AddCheck<Readiness>("ready");
-        services.RemoveAll<IHealthCheckPublisher>().AddHostedService<HealthPublisher>();
+        services.RemoveAll<IHealthCheckPublisher>().AddSingleton(HealthPublisher.Start);
         services.AddSingleton(static _ => new ReflectionServiceImpl(Shown.SelectMany(static file => file.Services)));
         services.AddSingleton(static _ => new ReflectionV1ServiceImpl(Shown.SelectMany(static file => file.Services)));
         services.AddGrpcReflection();
