@@ -33,11 +33,19 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
     }
 
     /// <summary>Runs until the node stops. Each sync notices a loss at once, but an idle node makes none.</summary>
-    public async Task RunAsync(MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
+    public Task RunAsync(MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
     {
-        string? told = null;
         // A shared file system may forget a lock when it reconnects.
         var trustsLock = !FileSystems.IsShared(FileSystems.KindOf(_path)) && !disk.IsLockFree();
+        return Task.Factory.StartNew(
+            () => Run(trustsLock, membership, onFatal, stopping),
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    }
+
+    // It has a thread of its own, since waking the pool of an idle process costs several times as much as a look.
+    private void Run(bool trustsLock, MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
+    {
+        string? told = null;
         for (var looks = 0L; !stopping.IsCancellationRequested; looks++)
         {
             _isSwapped = trustsLock && disk.IsLockFree();
@@ -53,7 +61,7 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
                 told = why;
             }
 
-            await Task.Delay(LookPeriod, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stopping.WaitHandle.WaitOne(LookPeriod);
         }
     }
 }
