@@ -12,6 +12,13 @@ internal static class JobLoad
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
 
+    private static readonly JobOptions Retried = new()
+    {
+#if !OLDER
+        Backoff = Day,
+#endif
+    };
+
     /// <summary>Starts that work, or returns null if it is not one of these. A backlog is named <c>KIND/COUNT</c>.</summary>
     public static Task? Start(SwimClient client, string work, int number) => work switch
     {
@@ -62,7 +69,7 @@ internal static class JobLoad
 // The last job ends when all before it in the queue have had their attempt.
     private static async Task StoreFailedAsync(SwimClient client, string count)
     {
-        await StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.Fail(at), new() { Backoff = Day }));
+        await StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.Fail(at), Retried));
         await CallAsync(client, 0, null);
         await Task.Delay(SettlingTime);
     }

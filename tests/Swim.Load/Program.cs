@@ -10,38 +10,43 @@ using Task = System.Threading.Tasks.Task;
 // An application under load, for `scripts/bench.sh peers`. It is also built with the packages of older releases, without Sequences.cs.
 //   swim-load node DIRECTORY [SEED]   a node with a handler; its load goes through its own client
 //   swim-load client HOST:PORT        the load alone, over gRPC
+//   swim-load idle [DIRECTORY]        a web application that does nothing, with or without a node
 const string Job = """{"tasks":[{"id":"a","tool":"load:noop"}]}""";
 const string Dag = """
     {"tasks":[{"id":"a","tool":"load:noop"},{"id":"b","tool":"load:noop"},{"id":"c","tool":"load:noop","depends_on":["a","b"]},
     {"id":"d","tool":"load:noop","depends_on":["c"]},{"id":"e","tool":"load:noop","depends_on":["c"]}]}
     """;
 
-if (args is ["idle", ..])
+// No type of the packages is named here, or the empty application would load them.
+await (args[0] switch
 {
-    await IdleApplication.RunAsync(args.ElementAtOrDefault(1));
-    return;
-}
+    "idle" => IdleApplication.RunAsync(args.ElementAtOrDefault(1)),
+    "client" => ServeAsClientAsync(args[1]),
+    _ => ServeAsNodeAsync(args[1], args[2..]),
+});
 
-if (args is ["client", var server])
+static async Task ServeAsClientAsync(string server)
 {
     using var remote = new SwimClient(new SwimClientOptions { Servers = [ServerAddress.Parse(server)] });
     await Rounds.ServeAsync(server, (work, number) => RunAsync(remote, work, number));
-    return;
 }
 
-var builder = Host.CreateEmptyApplicationBuilder(null);
-builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (args[1], 0, args[2..]))
-    .Configure(static worker => worker.Slots = 64)
+static async Task ServeAsNodeAsync(string directory, string[] seeds)
+{
+    var builder = Host.CreateEmptyApplicationBuilder(null);
+    builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (directory, 0, seeds))
+        .Configure(static worker => worker.Slots = 64)
 #if !OLDER
-    .AddTasks<Sequences.Counter>().AddWorkflows<Sequences>()
+        .AddTasks<Sequences.Counter>().AddWorkflows<Sequences>()
 #endif
-    .AddTasks<JobLoad.Handlers>()
-    .AddTask("load:noop", static () => Task.FromResult(1));
-using var host = builder.Build();
-await host.StartAsync();
-var own = host.Services.GetRequiredService<SwimClient>();
-var address = host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0];
-await Rounds.ServeAsync($"{address}", (work, number) => RunAsync(own, work, number));
+        .AddTasks<JobLoad.Handlers>()
+        .AddTask("load:noop", static () => Task.FromResult(1));
+    using var host = builder.Build();
+    await host.StartAsync();
+    var own = host.Services.GetRequiredService<SwimClient>();
+    var address = host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0];
+    await Rounds.ServeAsync($"{address}", (work, number) => RunAsync(own, work, number));
+}
 
 static Task RunAsync(SwimClient client, string work, int number) => work is "job" or "dag"
     ? RunDocumentAsync(client, work, number)

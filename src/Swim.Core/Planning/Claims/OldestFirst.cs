@@ -16,6 +16,9 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     // More than one, since some may have no slot or worker. Whoever is not woken comes back by its own time.
     private const int WokenAtOnce = 8;
 
+    // A job that wakes can itself fill the memory, be held back, rest, and so make room again. After so many rounds it has to pause.
+    private const int RepeatsMax = 8;
+
     // A workflow that has had no attempt for so long waits for something else, and must not hold up the others.
     private static readonly TimeSpan IdleTime = TimeSpan.FromMilliseconds(250);
 
@@ -25,6 +28,8 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     private readonly SortedSet<(HlcTimestamp Created, WorkflowId Workflow, int Task)> _line = [];
     private WorkflowId? _leader;
     private long _activeTicks;
+    private (HlcTimestamp Created, long Ticks) _lastWoken;
+    private int _repeats;
 
     /// <summary>True where the tasks of that workflow have to wait for memory.</summary>
     public bool HoldsBack(WorkflowCells cells) => memory.IsFull(cells.Bucket) && !MayGoOn(cells);
@@ -35,6 +40,7 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     /// <summary>A task of the workflow starts.</summary>
     public void OnStart(WorkflowCells cells)
     {
+        _repeats = 0;
         if (!memory.IsFull(cells.Bucket) || HoldsBack(cells)) return;
         (_leader, _activeTicks) = (cells.RootId, call.Now.Ticks);
         memory.Overdraft.Add(cells);
@@ -49,9 +55,19 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
         {
             var first = _line.Min;
             if (store.Find(first.Workflow) is { } cells && HoldsBack(cells)) return;
+            if (woken == 0 && !TryBeginRound(first.Created, first.Workflow)) return;
             _line.Remove(first);
             retries.Add(new TaskRef(first.Workflow, first.Task), TimeSpan.Zero);
         }
+    }
+
+    private bool TryBeginRound(HlcTimestamp created, WorkflowId oldest)
+    {
+        var isRepeat = created <= _lastWoken.Created && store.Find(oldest)?.Follower is DerivedRun { IsRestingJob: true };
+        if (isRepeat && _repeats == RepeatsMax && call.Now.Since(_lastWoken.Ticks) < IdleTime) return false;
+        if (isRepeat) _repeats = Math.Min(_repeats + 1, RepeatsMax);
+        _lastWoken = (created, call.Now.Ticks);
+        return true;
     }
 
     private static HlcTimestamp CreatedOf(WorkflowCells cells) => (cells.Root ?? cells).Created;
