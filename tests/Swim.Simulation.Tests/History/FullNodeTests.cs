@@ -72,10 +72,12 @@ public sealed class FullNodeTests
     [Fact]
     public void Jobs_begin_although_those_before_them_have_grown_and_wait_for_an_event()
     {
-        Assert.True(Drains());
-        Assert.False(InjectedBugs.Run(Mutant.ParkedWorkflowsHoldAll, Drains));
+        // With 13 MiB, the node is full whenever a few jobs wake, and has room whenever they rest.
+        Assert.True(Drains(13));
+        Assert.True(Drains(12));
+        Assert.False(InjectedBugs.Run(Mutant.ParkedWorkflowsHoldAll, () => Drains(12)));
 
-        bool Drains()
+        bool Drains(int mib)
         {
             const string Echo = """{"id":"a","concurrency":"line","tool":"builtin:echo","arguments":{"value":"$RUN.id $INPUT"}}""";
             const string Wait = """{"id":"b","depends_on":["a"],"wait_for":{"event":"go"}}""";
@@ -89,7 +91,7 @@ public sealed class FullNodeTests
             Submit(cluster, "blocker", Blocker);
             for (var number = 0; number < 20; number++) Submit(cluster, $"old{number}", $$"""{"tasks":[{{Echo}},{{Wait}}]}""");
             var backlog = Fill(cluster, Job);
-            Restart(cluster, mib: 13);
+            Restart(cluster, mib);
             return Watch(cluster, () => backlog.TrueForAll(id => !IsOpen(cluster, id)), 300);
         }
     }

@@ -107,7 +107,7 @@ public sealed class HistoryTests
     [Fact]
     public void A_workflow_that_was_deleted_by_hand_leaves_the_disk_and_the_others_of_its_file_stay()
     {
-        var options = AtOnce with { BeginBytes = 6_000, BatchBytes = 20_000, RewriteAfter = TimeSpan.FromSeconds(30) };
+        var options = AtOnce with { BeginBytes = 5_000, BatchBytes = 20_000, RewriteAfter = TimeSpan.FromSeconds(30) };
         var cluster = new SealingCluster(adjust: world => world.Sealing = options with { Quiet = TimeSpan.FromSeconds(1) });
         var ids = cluster.Seal(["a", "b", "c", "d", "e"]);
         var file = Assert.Single(cluster.FilesOf());

@@ -25,7 +25,7 @@ public sealed class IndexRebuildTests
     private static bool ComesBack()
     {
         // One file has them all, so it outlives the packs that die.
-        var options = AtOnce with { BeginBytes = 6_000, BatchBytes = 20_000, Quiet = TimeSpan.FromSeconds(1) };
+        var options = AtOnce with { BeginBytes = 5_000, BatchBytes = 20_000, Quiet = TimeSpan.FromSeconds(1) };
         var cluster = new SealingCluster(adjust: world => world.Sealing = options);
         var (node, ids) = (cluster.Nodes[0], cluster.Seal(BackupTrials.KeysIn(Number, 5)));
         Assert.Single(cluster.FilesOf());

@@ -16,7 +16,8 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     // More than one, since some may have no slot or worker. Whoever is not woken comes back by its own time.
     private const int WokenAtOnce = 8;
 
-    // A job that wakes can itself fill the memory, be held back, rest, and so make room again. After so many rounds it has to pause.
+    // A job that wakes can itself fill the memory, be held back, rest, and so make room again. So after this many rounds
+    // without a start, the line is woken only now and then.
     private const int RepeatsMax = 8;
 
     // A workflow that has had no attempt for so long waits for something else, and must not hold up the others.
@@ -55,15 +56,15 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
         {
             var first = _line.Min;
             if (store.Find(first.Workflow) is { } cells && HoldsBack(cells)) return;
-            if (woken == 0 && !TryBeginRound(first.Created, first.Workflow)) return;
+            if (woken == 0 && !TryBeginRound(first.Created)) return;
             _line.Remove(first);
             retries.Add(new TaskRef(first.Workflow, first.Task), TimeSpan.Zero);
         }
     }
 
-    private bool TryBeginRound(HlcTimestamp created, WorkflowId oldest)
+    private bool TryBeginRound(HlcTimestamp created)
     {
-        var isRepeat = created <= _lastWoken.Created && store.Find(oldest)?.Follower is DerivedRun { IsRestingJob: true };
+        var isRepeat = created <= _lastWoken.Created;
         if (isRepeat && _repeats == RepeatsMax && call.Now.Since(_lastWoken.Ticks) < IdleTime) return false;
         if (isRepeat) _repeats = Math.Min(_repeats + 1, RepeatsMax);
         _lastWoken = (created, call.Now.Ticks);
