@@ -37,7 +37,7 @@ if (args is ["adapt", var source, var seedCount, .. var chosen] && int.TryParse(
     return gains.Count > 0 && gains.All(measure => measure.IsReached) ? 0 : 1;
 }
 
-if (args is ["peers", var ofToday, var scratch, var newLoad,  var lastLoad, var peerScript, .. var named])
+if (args is ["peers", var ofToday, var scratch, var newLoad, var lastLoad, var peerScript, .. var named])
 {
     if (named.Except(PeersBenchmark.Parts).FirstOrDefault() is { } odd)
     {
@@ -45,7 +45,7 @@ if (args is ["peers", var ofToday, var scratch, var newLoad,  var lastLoad, var 
         return 2;
     }
 
-    var peers = new PeersBenchmark(scratch, newLoad,  lastLoad, peerScript);
+    var peers = new PeersBenchmark(scratch, newLoad, lastLoad, peerScript);
     var ratios = await peers.RunAsync(named.Length > 0 ? named : PeersBenchmark.Parts);
     Report.Write(Console.Out, "peers", ofToday, ratios, peers.NotRun);
     return peers.NotRun.Count == 0 && ratios.All(measure => measure.IsReached) ? 0 : 1;

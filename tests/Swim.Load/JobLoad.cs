@@ -66,7 +66,7 @@ internal static class JobLoad
         await Task.Delay(SettlingTime);
     }
 
-// The last job ends when all before it in the queue have had their attempt.
+    // The last job ends when all before it in the queue have had their attempt.
     private static async Task StoreFailedAsync(SwimClient client, string count)
     {
         await StoreAsync(count, at => client.EnqueueAsync<Handlers>(h => h.Fail(at), Retried));

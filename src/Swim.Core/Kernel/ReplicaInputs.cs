@@ -130,6 +130,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (timer == Tick) SetTick(now, outbox);
         if (_call.Placement is null) return;
         Begin(now, outbox);
+        _call.IsTimerTurn = timer == Tick || timer.Kind == WaitingRoom.Timer;
         if (timer == Tick) Tend();
         else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
         else if (timer == Sealer.Timer) parts.History.Sealer.OnTimer();
@@ -160,6 +161,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         parts.Agreement.EndTurn();
         _store.Budget.Renew();
         HasOpenTurn = false;
+        _call.IsTimerTurn = false;
         TellOfSystem(_call.Outbox);
         parts.Planner.Waiting.Tell();
     }

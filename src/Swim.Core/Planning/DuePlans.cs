@@ -37,7 +37,7 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
     /// <summary>A plan changes only the workflow that it is about, and rivals for its key, which it plans as well.</summary>
     public void Plan()
     {
-        var step = runs.IsUnderWay ? runs.TakeStep() : null;
+        var step = runs.IsStepDue ? runs.TakeStep() : null;
         if (step is not null) Add(step);
         while (_due.Count > 0)
         {

@@ -22,6 +22,8 @@ internal sealed class OpenRuns(ReplicaCall call, CellStore store, Planner planne
 
     public bool IsUnderWay => _soon.IsUnderWay || _later.IsUnderWay;
 
+    public bool IsStepDue => IsUnderWay && (_added is not null || call.IsTimerTurn);
+
     /// <summary>True while it may still find ready tasks that the planner does not know of.</summary>
     public bool IsFindingWork => _soon.IsUnderWay && _hasFoundNew;
 

@@ -244,12 +244,14 @@ internal sealed class Planner
     {
         Waiting.Follow();
         _grants.Oldest.Wake();
+        var step = Waiting.BeginStep();
         for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
         {
             _methods.Wake();
-            
+
             // Timers get one step of the call, and after that starts take turns with the rest, so that a burst holds up nobody.
-            var isLong = turns >= _call.Settings.StepWorkflows;
+            var isLong = turns >= step;
+            if (isLong) Waiting.EndStep();
             var turn = isLong && turns % 2 == 0 ? Waiting.TakeTurn() : null;
             var due = turn is null ? Waiting.TakeDue(isUrgentOnly: isLong) : null;
             if (due is null) turn ??= Waiting.TakeTurn();

@@ -25,6 +25,7 @@ internal sealed class WaitingRoom
     private readonly Demands _demands;
     private readonly Preemptions _preemptions;
     private long _timerTicks = long.MinValue;
+    private bool _isInBurst;
 
     public WaitingRoom(ReplicaCall call, CellStore store)
     {
@@ -103,6 +104,16 @@ internal sealed class WaitingRoom
 
     /// <summary>A task or workflow whose time has come, or whose limits have news; null for none.</summary>
     public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? Gates.TakeMoved();
+
+    /// <summary>Returns how many timers this turn may take. The steps of a burst are short, since a job needs several turns.</summary>
+    public int BeginStep()
+    {
+        _isInBurst = _isInBurst && Retries.NextTicks <= _call.Now.Ticks;
+        if (!_isInBurst) return _call.Settings.StepWorkflows;
+        return _call.IsTimerTurn ? Math.Max(1, _call.Settings.StepWorkflows / 4) : 0;
+    }
+
+    public void EndStep() => _isInBurst = true;
 
     /// <summary>The first task in the queue for which a slot is in hand; null for none.</summary>
     public Turn? TakeTurn() => Queue.TakeNext(Credits);

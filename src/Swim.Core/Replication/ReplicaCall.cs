@@ -29,6 +29,9 @@ internal sealed class ReplicaCall(ReplicaSettings settings, Prng prng)
     /// <summary>While it is, nothing may be written.</summary>
     public bool IsDiskFull { get; private set; }
 
+    /// <summary>Work that takes many steps goes on only in such turns, so that the inputs between them are quick.</summary>
+    public bool IsTimerTurn { get; set; }
+
     public void Begin(Now now, Outbox outbox) => (Now, Outbox) = (now, outbox);
 
     public void See(Placement placement) => Placement = placement;

@@ -131,7 +131,7 @@ internal sealed class RunTable
     {
         if (run is not { IsAwake: true, State: { Definition.Tasks.Count: <= FewTasksMax, Shown: null } state }) return;
         if (run.Cells is { Lineage: not null, IsStep: false } || state.Method?.JournalIfRead?.Steps.Count > FewTasksMax) return;
-        
+
         // A job that is merely queued mostly starts in a moment, so it is left to the tick.
         if (state[0] != TaskState.Pending && RestingJob.IsPossible(run.Cells, state)) LookIfMoved(run);
         if (state.HasMemory || MayPlan(state) || run.IsToReview) return;

@@ -38,14 +38,14 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
         var (families, barred) = (new Dictionary<ulong, Family>(), new HashSet<ulong>());
         foreach (var workflow in bucket.Workflows)
         {
-            var family = Join(workflow.Id.Place, () => maySeal(workflow));
+            var family = Join(workflow.Id.Place, workflow, maySeal);
             family?.Workflows.Add(workflow);
             family?.Count(workflow.Version, workflow.HeldBytes);
         }
 
         foreach (var (tombstone, version) in bucket.Forgotten.Tombstones)
         {
-            var family = Join(tombstone.Key.Workflow.Place, () => maySealTombstone(tombstone));
+            var family = Join(tombstone.Key.Workflow.Place, tombstone, maySealTombstone);
             family?.Tombstones.Add(tombstone);
             family?.Count(version, HeldMemory.OfTombstone);
         }
@@ -57,10 +57,10 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
 
         return families;
 
-        Family? Join(ulong place, Func<bool> mayJoin)
+        Family? Join<T>(ulong place, T member, Predicate<T> mayJoin)
         {
             var first = FirstOf(links, place);
-            if (barred.Contains(first) || bucket.IsLoaded(place) || !mayJoin())
+            if (barred.Contains(first) || bucket.IsLoaded(place) || !mayJoin(member))
             {
                 barred.Add(first);
                 families.Remove(first);

@@ -8,6 +8,8 @@ namespace Swim.Core.Sealing;
 /// <summary>The packs and rows of a file that is to be written. The core fills it, and then leaves it to <see cref="WriteFile"/>.</summary>
 internal sealed class FileContent
 {
+    private const int SmallBytes = 16 * 1_024;
+
     private long _blockBytes;
 
     /// <summary>The packs of each block.</summary>
@@ -24,6 +26,13 @@ internal sealed class FileContent
     /// <summary>Adds the next pack. Gives its outline and about its size.</summary>
     public (PackOutline Outline, long Bytes) Add(Family family)
     {
+        // Most families are one small workflow, whose cells are then decoded only once.
+        if (family is { Workflows: [{ HeldBytes: < SmallBytes } only], Tombstones: [] })
+        {
+            var cells = only.All.ToList();
+            return Add(cells, [HistoryRow.Of(only, Packs, cells.Max(static cell => cell.Timestamp.PhysicalMs))]);
+        }
+
         var rows = new List<HistoryRow>(1);
         foreach (var workflow in family.Workflows)
             rows.Add(HistoryRow.Of(workflow, Packs, workflow.All.Max(static cell => cell.Timestamp.PhysicalMs)));

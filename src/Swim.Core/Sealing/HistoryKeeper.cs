@@ -47,7 +47,7 @@ internal sealed class HistoryKeeper
         _mender.Tend();
         _unreadable.Tend();
         _expiry.Tend();
-        
+
         // What it thaws during a scan would be counted both in memory and in its file.
         if (!_store.History.IsMemoryScanned) _rewriter.Tend();
         _scrubber.Tend();

@@ -24,14 +24,18 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     // What a small job takes. A tombstone counts as much in a batch, since packing it needs as much memory.
     private const int FamilyBytesMin = 1_500;
 
+    // A round with fewer packs is over before anybody notices it.
+    private const int LargeRoundPacks = 4_096;
+
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestPerLook = TimeSpan.FromMicroseconds(20);
+    private static readonly TimeSpan RestPerPack = TimeSpan.FromMicroseconds(200);
 
     private readonly SealingOptions _options = loads.Options;
     private IEnumerator<Step>? _round;
     private Predicate<WorkflowId> _isInUse = static _ => true;
-    private (long UntilTicks, long HeldBytes) _rest;
+    private (long UntilTicks, long UntilBytes) _rest;
     private long _spentBytes;
     private int _nextBucket;
     private bool _wasInVain;
@@ -73,7 +77,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     public void Tend()
     {
         if (call.Settings.Sealing is null) return;
-        var hasRested = call.Now.Ticks >= _rest.UntilTicks || HeldBytes >= _rest.HeldBytes + (BatchBytes / 2);
+        var hasRested = call.Now.Ticks >= _rest.UntilTicks || HeldBytes >= _rest.UntilBytes;
         var waits = WaitsForCheckpoint;
         if (_round is null && hasRested && !waits && HeldBytes >= LeastBytes)
         {
@@ -100,12 +104,13 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
     private void Rest(TimeSpan time, bool wasInVain)
     {
-        _rest = (call.Now.After(time), HeldBytes);
+        _rest = (call.Now.After(time), HeldBytes + (BatchBytes / 2));
         _wasInVain = wasInVain;
     }
 
     private IEnumerable<Step> Round()
     {
+        var heldBefore = HeldBytes;
         var chosen = new List<FamilyMark>();
         foreach (var step in Choose(chosen)) yield return step;
         var (content, packed) = (new FileContent(), new List<PackedFamily>());
@@ -131,7 +136,12 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         while (store.History.IsMemoryScanned) yield return Step.GoesOn;
         foreach (var step in Index(packed, store.History.Add(new HistoryFile(number, table) { IsFilling = true }))) yield return step;
         store.History.IsIndexing = false;
+        if (packed.Count >= LargeRoundPacks && HeldBytes < Shares.SealsAt) Pace(packed.Count, heldBefore);
     }
+
+    // Several files in a row would take half of the state thread for long. So the next waits until new work has nearly replaced this one.
+    private void Pace(int packs, long heldBefore) =>
+        _rest = (call.Now.After(packs * RestPerPack), Math.Min(heldBefore - (BatchBytes / 16), Shares.SealsAt));
 
     // Chooses nothing where too little has ended.
     private IEnumerable<Step> Choose(List<FamilyMark> chosen)

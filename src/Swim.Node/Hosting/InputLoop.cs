@@ -62,6 +62,9 @@ internal sealed class InputLoop : IDisposable
     /// <summary>Gives the ticks of inputs and timers.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
+    /// <summary>A timer that only asks for a turn. Where it is due several times, one call serves them all.</summary>
+    public NodeTimer? Coalesced { get; init; }
+
     public void Start() => _thread.Start();
 
     /// <summary>Queues an input; false when the queue is full or the loop has stopped, and then nothing happens.</summary>
@@ -127,10 +130,14 @@ internal sealed class InputLoop : IDisposable
 
     private void RunTimersDueAt(long ticks)
     {
+        var isServed = false;
         while (_timers.TryPeek(out _, out var at) && at.Due <= ticks && !_isAbandoned)
         {
+            var timer = _timers.Dequeue();
+            if (timer == Coalesced && isServed) continue;
+            isServed |= timer == Coalesced;
             Step();
-            _onTimer(HostClock.Read(Clock), _timers.Dequeue());
+            _onTimer(HostClock.Read(Clock), timer);
             Step();
         }
     }

@@ -94,6 +94,7 @@ internal sealed class StateLoop : IDisposable
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal)
         {
             OnTurnEnded = EndTurn,
+            Coalesced = new NodeTimer(Core.Planning.WaitingRoom.Timer, 0, 0),
             Clock = options.Clock,
         };
         _tools = new ToolRunner(

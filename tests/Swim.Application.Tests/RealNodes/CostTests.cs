@@ -24,8 +24,8 @@ public sealed class CostTests(ITestOutputHelper output)
     private long _messages;
 
     [Theory]
-    [InlineData(1, 2.2, 0, 50_000)]
-    [InlineData(3, 6.6, 12, 130_000)]
+    [InlineData(1, 2.2, 0, 32_000)]
+    [InlineData(3, 6.6, 12, 95_000)]
     public async Task A_job_costs_no_more_than_it_did(int nodes, double recordsMax, double messagesMax, int bytesMax)
     {
         using var listener = Listen();
@@ -51,6 +51,62 @@ public sealed class CostTests(ITestOutputHelper output)
         {
             foreach (var app in apps) await app.DisposeAsync();
         }
+    }
+
+    [Fact]
+    public async Task Enqueueing_allocates_little_and_keys_add_little_to_that()
+    {
+        await using var app = await TestApp.NodeAsync(static swim => swim.AddTasks<Echo>());
+
+        var plain = await BytesOfJobAsync(app.Client, static _ => new JobOptions());
+        var keyed = await BytesOfJobAsync(app.Client, static own => new JobOptions
+        {
+            Key = own,
+            ConcurrencyKey = own,
+            Labels = new Dictionary<string, string> { ["order"] = own },
+            Headers = new Dictionary<string, string> { ["tenant"] = own },
+        });
+
+        output.WriteLine($"{plain} {keyed}");
+        Assert.InRange(plain, 1_000, 40_000);
+        Assert.InRange(keyed, 1_000, 60_000);
+    }
+
+    [Fact]
+    public async Task A_delayed_job_keeps_little_memory()
+    {
+        const int Jobs = 20_000;
+        await using var app = await TestApp.NodeAsync(static swim => swim.AddTasks<Echo>());
+
+        // The first ones open the buckets.
+        var before = await StoreAsync();
+        var each = (await StoreAsync() - before) / Jobs;
+
+        output.WriteLine($"{each}");
+        Assert.True(each <= 1_200, $"A delayed job keeps {each} bytes.");
+
+        async Task<long> StoreAsync()
+        {
+            var delayed = new JobOptions { Delay = TimeSpan.FromDays(1) };
+            await Parallel.ForAsync(0, Jobs, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (at, cancel) =>
+                await app.Client.EnqueueAsync((Echo echo) => echo.RunAsync(at), delayed, cancel));
+            await Task.Delay(TimeSpan.FromSeconds(2));
+            return GC.GetTotalMemory(forceFullCollection: true);
+        }
+    }
+
+    private static async Task<long> BytesOfJobAsync(SwimClient client, Func<string, JobOptions> optionsOf)
+    {
+        var costs = new List<long>();
+        while (costs.Count < Rounds * JobsOfRound)
+        {
+            var before = GC.GetTotalAllocatedBytes(true);
+            var job = await client.EnqueueAsync(static (Echo echo) => echo.RunAsync(7), optionsOf($"own-{costs.Count}"));
+            Assert.Equal(7, await job.ResultAsync());
+            costs.Add(GC.GetTotalAllocatedBytes(true) - before);
+        }
+
+        return costs.Order().ElementAt(costs.Count / 4);
     }
 
     private static void AddHandler(SwimBuilder swim) => swim.AddTask("cost:noop", static () => Task.FromResult(1));
@@ -82,4 +138,10 @@ public sealed class CostTests(ITestOutputHelper output)
     }
 
     private sealed record Cost(double Records, double Messages, double Bytes);
+
+    public sealed class Echo
+    {
+        [SwimTask("cost:echo")]
+        public Task<int> RunAsync(int number) => Task.FromResult(number);
+    }
 }

@@ -35,8 +35,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
 
     public async Task<IReadOnlyList<Measure>> RunAsync(IReadOnlyCollection<string> parts)
     {
-        if (parts.Contains("one")) await RunPartAsync(OneNodeAsync);
-        if (parts.Contains("one")) await RunPartAsync(KeyedAsync);
+        if (parts.Contains("one")) await OneNodeAsync();
         if (parts.Contains("three")) await RunPartAsync(ThreeNodesAsync);
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh", hasProfiles: false));
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh_with_pgo", hasProfiles: true));
@@ -63,15 +62,27 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         }
     }
 
+    // Each work gets new nodes, or one version would be measured while it writes its first history files.
     private async Task OneNodeAsync()
     {
+        foreach (var work in Works.Append("call")) await RunPartAsync(() => InProcessAsync(work));
+        foreach (var work in Works) await RunPartAsync(() => ThroughGrpcAsync(work));
+        await RunPartAsync(KeyedAsync);
+    }
+
+    private async Task InProcessAsync(string work)
+    {
+        var (before, now) = (new Engine([await StartNodeAsync(last)]), new Engine([await StartNodeAsync(today)]));
+        await CompareCostAsync("one", before, now, share: 2.0 / 3, [work]);
+        await CompareLatencyAsync(work, before, now);
+    }
+
+    private async Task ThroughGrpcAsync(string work)
+    {
         var (oldNode, newNode) = (await StartNodeAsync(last), await StartNodeAsync(today));
-        var (before, now) = (new Engine([oldNode]), new Engine([newNode]));
-        await CompareCostAsync("one", before, now, share: 2.0 / 3, ["job", "call", "dag"]);
-        foreach (var work in Works) await CompareLatencyAsync(work, before, now);
         var oldClient = await StartAsync(last, "client", oldNode.Address);
         var newClient = await StartAsync(today, "client", newNode.Address);
-        await CompareCostAsync("grpc", new Engine([oldClient], oldNode), new Engine([newClient], newNode), share: null, Works);
+        await CompareCostAsync("grpc", new Engine([oldClient], oldNode), new Engine([newClient], newNode), share: null, [work]);
     }
 
     private async Task ThreeNodesAsync()

@@ -1,3 +1,5 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Swim.Node.Hosting;
 using Xunit;
@@ -34,5 +36,24 @@ public sealed class InputLoopTests
         await ended.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         Assert.Equal(!isOfDisk, isBlamed);
+    }
+
+    [Fact]
+    public async Task A_coalesced_timer_is_served_once_however_often_it_is_due()
+    {
+        var served = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (often, last, calls) = (new NodeTimer(2, 0, 0), new NodeTimer(1, 0, 0), 0);
+        using var loop = new InputLoop("test", 8, ThreadPriority.Normal, OnTimer, served.SetException) { Coalesced = often };
+        loop.Post(now => Array.ForEach([often, often, often, last], timer => loop.SetTimer(timer, now.Ticks)));
+
+        loop.Start();
+
+        Assert.Equal(1, await served.Task.WaitAsync(TimeSpan.FromMinutes(1)));
+
+        void OnTimer(Now now, NodeTimer timer)
+        {
+            if (timer == last) served.SetResult(calls);
+            calls++;
+        }
     }
 }

@@ -70,7 +70,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         var passed = call.Now.Since(_rate.SinceTicks);
         if (passed >= Period) _rate = (call.Now.Ticks, 0, _rate.Started / passed.TotalSeconds);
         if (_next is null && (call.Now.Ticks >= _passTicks || !ReferenceEquals(_placement, call.Placement))) BeginPass();
-        if (_next is not { } first || _hasStepped) return null;
+        if (_next is not { } first || _hasStepped || (first != default && !call.IsTimerTurn)) return null;
 
         var length = call.Settings.StepWorkflows * LooksPerPlan;
         var step = _counts.From(new Counted(first)).Take(length).ToList();

@@ -13,6 +13,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     where TLine : notnull
 {
     private const long AgingPeriodMs = 500;
+    private const int KeptCapacityMax = 4_096;
     private readonly Dictionary<TItem, Entry> _entries = [];
     private readonly Dictionary<TLine, Line> _lines = [];
     private readonly Turns _turns = new();
@@ -50,6 +51,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     {
         if (!_entries.Remove(item, out var entry)) return;
         Version++;
+        if (Count == 0 && _entries.Capacity > KeptCapacityMax) _entries.TrimExcess();
         entry.Lane.Entries.Remove(entry);
         if (--entry.Line.Count == 0) _lines.Remove(entry.Line.Key);
         Place(entry.Lane);

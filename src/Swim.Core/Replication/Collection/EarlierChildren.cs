@@ -14,6 +14,7 @@ internal static class EarlierChildren
     /// <summary>True for a child that is older than its top-level workflow by more than the grace period.</summary>
     public static bool Has(ReplicaCall call, WorkflowCells child)
     {
+        if (!child.MayHave(CellKind.Lineage)) return false;
         var freeFromMs = child.Created.PhysicalMs + (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
         if (freeFromMs >= call.Now.WallMs || child.Created < WriterId.TimeOf(0)) return false;
         if (InjectedBugs.Is(Mutant.EarlierChildMergesIn)) return false;

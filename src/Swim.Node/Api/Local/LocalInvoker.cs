@@ -59,16 +59,16 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     // Every job makes these two calls, so they take the shortest way.
     private IDisposable? CallDirectly<TRequest, TResponse>(
         Method<TRequest, TResponse> method, CallOptions options, object request) => request switch
-    {
-        _ when node.Gate is not null => null,
-        V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.CanCarry(submit) =>
-            new DirectCall(this, method.FullName, options)
-                .Start(_submit ??= new WorkflowsService(node).SubmitWorkflow, submit, submit.WaitMs),
-        V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.CanCarry(get) =>
-            new DirectCall(this, method.FullName, options)
-                .Start(_get ??= new WorkflowsService(node).GetWorkflow, get, get.WaitMs),
-        _ => null,
-    };
+        {
+            _ when node.Gate is not null => null,
+            V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.CanCarry(submit) =>
+                new DirectCall(this, method.FullName, options)
+                    .Start(_submit ??= new WorkflowsService(node).SubmitWorkflow, submit, submit.WaitMs),
+            V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.CanCarry(get) =>
+                new DirectCall(this, method.FullName, options)
+                    .Start(_get ??= new WorkflowsService(node).GetWorkflow, get, get.WaitMs),
+            _ => null,
+        };
 
     private AsyncUnaryCall<TResponse> CallWithCopy<TResponse>(IMethod method, CallOptions options, IMessage request)
     {
