@@ -1,4 +1,3 @@
-using System.Buffers;
 using MessagePack;
 using Swim.Core.Agreement;
 using Swim.Core.Api;

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Swim.Benchmarks.Peers;
 
 /// <summary>
-/// This version against the last release and against other engines, as ratios of one run. The load is <c>tests/Swim.Load</c>, built with the packages
-/// of each version. Method: docs/operations/performance.md.
+/// This version against the last release and against other engines, as ratios of one run. The load is <c>tests/Swim.Load</c>, built
+/// with the packages of each version. Method: docs/operations/performance.md.
 /// </summary>
 /// <param name="directory">For the data of all engines.</param>
 /// <param name="today">The load, built with this version.</param>

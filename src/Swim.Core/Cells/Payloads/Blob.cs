@@ -102,7 +102,9 @@ public sealed class Blob
         writer.Write((ulong)_hash);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote, and copies its bytes. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>
+    /// Reads what <see cref="Write"/> wrote, and copies its bytes. Throws <see cref="MessagePackSerializationException"/> on anything else.
+    /// </summary>
     public static Blob Read(ref MessagePackReader reader)
     {
         var blob = ReadShared(ref reader);

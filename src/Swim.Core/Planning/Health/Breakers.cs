@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Planning.Queue;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
 namespace Swim.Core.Planning.Health;

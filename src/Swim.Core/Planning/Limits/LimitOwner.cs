@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;

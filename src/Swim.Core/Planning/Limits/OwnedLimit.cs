@@ -42,7 +42,7 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
 
     public PermitAsk Ask => ask;
 
-    /// <summary>Stands for it in the queue of expiries. It is emptied at the release, or each key would stay in memory for a whole lease.</summary>
+    /// <summary>Stands for it in the queue of expiries. The release empties it, which frees the memory of its key.</summary>
     public StrongBox<PermitLease?> Handle => field ??= new(this);
 
     /// <summary>When it was last asked for, by its planner's clock.</summary>

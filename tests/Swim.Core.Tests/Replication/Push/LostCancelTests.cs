@@ -35,5 +35,5 @@ public sealed class LostCancelTests
     }
 
     private static bool MayBringCancel(PeerMessage message) => message is RepairCells
-        || (message is PushCells push && push.Frames.SelectMany(static frame => frame.Cells).Any(static cell => cell.Key.Kind == CellKind.Phase));
+        || (message is PushCells push && push.Frames.Any(static frame => frame.Cells.Any(static cell => cell.Key.Kind == CellKind.Phase)));
 }
