@@ -144,7 +144,7 @@ internal sealed class WaitingRoom
     public void Tell()
     {
         Backlog.EndTurn();
-        if (Backlog.IsBehind) CallNext();
+        if (Backlog.IsBehind || Gates.IsBehind) CallNext();
         _demands.Tell();
         _preemptions.Tell();
         Gates.Tell();

@@ -16,11 +16,13 @@ namespace Swim.Core.Runs;
 /// <param name="KeepsFailing">As <see cref="OpenWork.KeepsFailing"/>.</param>
 internal sealed record RestingJob(RunSummary Summary, RunActivity Activity, TaskNeed? Need, bool KeepsFailing)
 {
-    /// <summary>Jobs with labels seldom share one.</summary>
-    public long HeldBytes =>
-        Summary.Facts?.Labels.Sum(static label => HeldMemory.OfSummaryLabel + (sizeof(char) * label.Length)) ?? 0;
+    public bool HasLimits { get; private init; }
 
-    public static bool IsJob(WorkflowDefinition definition) => definition.Tasks.Count == 1 || Jobs.IsDelayed(definition);
+    /// <summary>Its place in the lines of its limits counts on every owner and before it is due, so that there is room for it then.</summary>
+    public long HeldBytes => (HasLimits ? HeldMemory.OfPassage : 0)
+        + (Summary.Facts?.Labels.Sum(static label => HeldMemory.OfSummaryLabel + (sizeof(char) * label.Length)) ?? 0);
+
+    private static bool IsJob(WorkflowDefinition definition) => definition.Tasks.Count == 1 || Jobs.IsDelayed(definition);
 
     /// <summary>True for an open run of one task, with or without a delay, whose states have nothing that its cells lack.</summary>
     public static bool IsPossible(WorkflowCells cells, RunState run) =>
@@ -39,7 +41,8 @@ internal sealed record RestingJob(RunSummary Summary, RunActivity Activity, Task
         var task = run.Definition.Tasks[run[0].IsTerminal() ? 1 : 0];
         var (activity, dueMs) = OwnActivity.OfTask(cells, run, task);
         var need = !task.IsControl && run.IsReadyByOwnCells(task) ? task.Need : null;
-        return (new RestingJob(summary, activity, need, OpenWork.HasFailedOften(cells, run, task)), dueMs);
+        var hasLimits = run.Definition.Tasks[^1].Scheduling.Limits.Count > 0 || run.Definition.MaxConcurrency > 0;
+        return (new RestingJob(summary, activity, need, OpenWork.HasFailedOften(cells, run, task)) { HasLimits = hasLimits }, dueMs);
     }
 
     private static bool IsPlainDelay(IReadOnlyList<TaskDefinition> tasks) =>

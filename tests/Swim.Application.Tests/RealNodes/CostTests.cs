@@ -24,7 +24,7 @@ public sealed class CostTests(ITestOutputHelper output)
     private long _messages;
 
     [Theory]
-    [InlineData(1, 2.2, 0, 32_000)]
+    [InlineData(1, 2.2, 0, 37_000)]
     [InlineData(3, 6.6, 12, 95_000)]
     public async Task A_job_costs_no_more_than_it_did(int nodes, double recordsMax, double messagesMax, int bytesMax)
     {
@@ -68,8 +68,8 @@ public sealed class CostTests(ITestOutputHelper output)
         });
 
         output.WriteLine($"{plain} {keyed}");
-        Assert.InRange(plain, 1_000, 40_000);
-        Assert.InRange(keyed, 1_000, 60_000);
+        Assert.InRange(plain, 1_000, 44_000);
+        Assert.InRange(keyed, 1_000, 62_000);
     }
 
     [Fact]

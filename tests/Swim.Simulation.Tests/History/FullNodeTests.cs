@@ -72,10 +72,10 @@ public sealed class FullNodeTests
     [Fact]
     public void Jobs_begin_although_those_before_them_have_grown_and_wait_for_an_event()
     {
-        // With 13 MiB, the node is full whenever a few jobs wake, and has room whenever they rest.
+        // A node near a threshold is full whenever a few jobs wake, and has room whenever they rest.
+        Assert.True(Drains(14));
         Assert.True(Drains(13));
-        Assert.True(Drains(12));
-        Assert.False(InjectedBugs.Run(Mutant.ParkedWorkflowsHoldAll, () => Drains(12)));
+        Assert.False(InjectedBugs.Run(Mutant.ParkedWorkflowsHoldAll, () => Drains(13)));
 
         bool Drains(int mib)
         {

@@ -29,7 +29,7 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     private readonly SortedSet<(HlcTimestamp Created, WorkflowId Workflow, int Task)> _line = [];
     private WorkflowId? _leader;
     private long _activeTicks;
-    private (HlcTimestamp Created, long Ticks) _lastWoken;
+    private ((HlcTimestamp, WorkflowId, int) Place, long Ticks) _lastWoken;
     private int _repeats;
 
     /// <summary>True where the tasks of that workflow have to wait for memory.</summary>
@@ -56,18 +56,18 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
         {
             var first = _line.Min;
             if (store.Find(first.Workflow) is { } cells && HoldsBack(cells)) return;
-            if (woken == 0 && !TryBeginRound(first.Created)) return;
+            if (woken == 0 && !TryBeginRound(first)) return;
             _line.Remove(first);
             retries.Add(new TaskRef(first.Workflow, first.Task), TimeSpan.Zero);
         }
     }
 
-    private bool TryBeginRound(HlcTimestamp created)
+    private bool TryBeginRound((HlcTimestamp, WorkflowId, int) first)
     {
-        var isRepeat = created <= _lastWoken.Created;
+        var isRepeat = first.CompareTo(_lastWoken.Place) <= 0;
         if (isRepeat && _repeats == RepeatsMax && call.Now.Since(_lastWoken.Ticks) < IdleTime) return false;
         if (isRepeat) _repeats = Math.Min(_repeats + 1, RepeatsMax);
-        _lastWoken = (created, call.Now.Ticks);
+        _lastWoken = (first, call.Now.Ticks);
         return true;
     }
 

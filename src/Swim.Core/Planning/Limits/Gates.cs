@@ -32,6 +32,9 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     /// <summary>While this is true, no further task asks for a permit: an older one with the same key may not have been found yet.</summary>
     public bool PostponesAsking { get; set; }
 
+    /// <summary>True if this turn has left tasks that could ask for a permit.</summary>
+    public bool IsBehind => _askedInTurn == AheadMax;
+
     /// <summary>The tasks that wait for limits, or hold them.</summary>
     public IEnumerable<TaskRef> Tasks => _passages.Keys.Concat(_trials.Tasks);
 
@@ -186,15 +189,12 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private Passage Open(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {
         Close(terms.Ref, isHandedOver: false);
-        var passage = _passages[terms.Ref] = new Passage(cells, terms, generation, attempt);
-        store.Commons.Memory.Add(passage.HeldBytes);
-        return passage;
+        return _passages[terms.Ref] = new Passage(cells, terms, generation, attempt);
     }
 
     private void Close(TaskRef task, bool isHandedOver)
     {
         if (!_passages.Remove(task, out var passage)) return;
-        store.Commons.Memory.Add(-passage.HeldBytes);
         _places.Leave(passage);
         GiveUp(passage, from: 0, tells: !isHandedOver || !passage.HasStarted);
     }

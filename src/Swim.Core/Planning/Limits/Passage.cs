@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Limits;
@@ -12,9 +11,6 @@ namespace Swim.Core.Planning.Limits;
 internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
 {
     public TaskTerms Terms => terms;
-
-    /// <summary>The states of a run pay for its passages, but a job drops those while it waits.</summary>
-    public int HeldBytes { get; } = cells.Lineage is null && RestingJob.IsJob(cells.Definition!) ? HeldMemory.OfPassage : 0;
 
     /// <summary>The namespace of its keys.</summary>
     public string Namespace { get; init; } = cells.Submission!.Namespace;
