@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
-using Swim.Node.Api.Local;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Hosting.Discovery;
@@ -66,7 +65,7 @@ internal sealed class CoreCalls(IApiNode node)
     // The token of a direct call does all of this already.
     private CancellationTokenSource? DeadlineOf(ServerCallContext context, TimeSpan wait)
     {
-        if (context is DirectCall) return null;
+        if (context is IDirectCall) return null;
         var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
         if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
         return deadline;

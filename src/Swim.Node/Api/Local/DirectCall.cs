@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Grpc.Core;
 using Swim.Client;
+using Swim.Node.Calls;
 using Swim.Node.Serving;
 
 namespace Swim.Node.Api.Local;
@@ -11,7 +12,7 @@ namespace Swim.Node.Api.Local;
 /// deadlines. The caller sees the same errors as from a <see cref="LocalCall"/>.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
-internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options) : ServerCallContext
+internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options) : ServerCallContext, IDirectCall
 {
     private static readonly Action<object?> CancelCall = static call => ((DirectCall)call!)._ending.Cancel();
 
