@@ -30,7 +30,9 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
             {
                 foreach (var frame in requestStream.Current.Frames) parts.State.OnFrame(from, frame.Memory);
                 taken += (ulong)requestStream.Current.Frames.Count;
-                if (taken < creditAt) continue;
+
+                // A new stream and an empty message are always answered, so that a caller can try the connection.
+                if (taken > CreditEveryFrames && taken < creditAt && requestStream.Current.Frames.Count > 0) continue;
                 creditAt = taken + CreditEveryFrames;
                 await responseStream.WriteAsync(new PeerCredit { Taken = taken }, end.Token).ConfigureAwait(false);
             }
