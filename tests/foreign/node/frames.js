@@ -123,7 +123,9 @@ export const frames = ({ folder, cluster, peer, workflows, clusterId }) => ({
     const [id, epoch, incarnation, state, metadata] = known[0];
     same([BigInt(id).toString(16).padStart(16, '0'), String(epoch), String(incarnation), state], [own.node_id, own.epoch, own.incarnation, 0], 'its record');
     same(read(metadata).slice(0, 6), [own.name, own.host, own.grpc_port, own.http_port, own.udp_port, own.zone], 'its metadata');
-    const { members } = await unary(cluster, 'GetMembers', {});
-    same(members.map(member => member.zone).includes('zone-ü'), true, 'the record is taken in');
+    // The node answers first, and then publishes its members.
+    const isListed = async () => (await unary(cluster, 'GetMembers', {})).members.some(member => member.zone === 'zone-ü');
+    for (let tries = 0; tries < 100 && !await isListed(); tries++) await new Promise(resolve => setTimeout(resolve, 50));
+    same(await isListed(), true, 'the record is taken in');
   },
 });
