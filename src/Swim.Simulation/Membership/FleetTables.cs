@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swim.Simulation.Membership;
 
-/// <summary>Tables of all membership scenarios with all detectors. docs/operations/performance.md has the method and a summary.</summary>
+/// <summary>Tables of all membership scenarios with all detectors. docs/internals/benchmarks.md has the method and a summary.</summary>
 internal static class FleetTables
 {
     private const ulong Seed = 1;
