@@ -36,6 +36,8 @@ internal static class FileSystems
     /// <summary>True for an open file that is no longer at its path. Only Linux also tells it from a new file of the same name.</summary>
     public static bool HasVanished(SafeFileHandle file, string path)
     {
+        // This runs after each sync, so the usual case must be quick.
+        if (FileIdentity.Of(file) is { } open && open == FileIdentity.Of(path)) return false;
         if (StaysMissing(path)) return true;
         if (!OperatingSystem.IsLinux()) return false;
         var link = new FileInfo(string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{file.DangerousGetHandle()}"));

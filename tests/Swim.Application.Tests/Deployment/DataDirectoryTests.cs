@@ -5,6 +5,7 @@ using Swim.Core.Storage;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
+using Swim.Node.Platform;
 using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
 
 namespace Swim.Application.Tests.Deployment;
@@ -138,6 +139,22 @@ public sealed class DataDirectoryTests
         disk.Create("log", 1).Dispose();
 
         Assert.Throws<DiskSyncException>(file.SyncData);
+    }
+
+    [Fact]
+    public async Task An_open_file_has_the_identity_of_its_path_until_it_is_replaced()
+    {
+        await using var all = new Instances();
+        var path = Path.Combine(Directory.CreateDirectory(all.PathOf("a")).FullName, "Protokoll-ä");
+        using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write);
+        var open = Assert.NotNull(FileIdentity.Of(file));
+        Assert.Equal(open, FileIdentity.Of(path));
+
+        File.Delete(path);
+        Assert.Null(FileIdentity.Of(path));
+
+        await File.WriteAllTextAsync(path, "");
+        Assert.NotEqual(open, Assert.NotNull(FileIdentity.Of(path)));
     }
 
     [Fact]
