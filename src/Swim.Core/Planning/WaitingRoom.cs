@@ -16,6 +16,8 @@ internal sealed class WaitingRoom
     /// <summary>The kind of the timer that gives it a call where no input comes.</summary>
     public const int Timer = 2;
 
+    private const int CatchUpSteps = 2;
+
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(10);
 
     // For what is later, a tick comes first.
@@ -26,6 +28,7 @@ internal sealed class WaitingRoom
     private readonly Preemptions _preemptions;
     private long _timerTicks = long.MinValue;
     private bool _isInBurst;
+    private int _timersAfterStep;
 
     public WaitingRoom(ReplicaCall call, CellStore store)
     {
@@ -110,10 +113,18 @@ internal sealed class WaitingRoom
     {
         _isInBurst = _isInBurst && Retries.NextTicks <= _call.Now.Ticks;
         if (!_isInBurst) return _call.Settings.StepWorkflows;
-        return _call.IsTimerTurn ? Math.Max(1, _call.Settings.StepWorkflows / 4) : 0;
+        if (!_call.IsTimerTurn) return 0;
+
+        // A step also takes as many as were added since the last, or a steady stream of short delays would fall ever further behind.
+        var added = Math.Clamp(Retries.Count - _timersAfterStep, 0, CatchUpSteps * _call.Settings.StepWorkflows);
+        return Math.Max(1, _call.Settings.StepWorkflows / 4) + added;
     }
 
-    public void EndStep() => _isInBurst = true;
+    public void EndStep()
+    {
+        if (_call.IsTimerTurn || !_isInBurst) _timersAfterStep = Retries.Count;
+        _isInBurst = true;
+    }
 
     /// <summary>The first task in the queue for which a slot is in hand; null for none.</summary>
     public Turn? TakeTurn() => Queue.TakeNext(Credits);

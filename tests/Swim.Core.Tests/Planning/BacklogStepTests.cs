@@ -92,6 +92,21 @@ public sealed class BacklogStepTests
     }
 
     [Fact]
+    public void Timers_keep_up_with_a_stream_of_short_delays()
+    {
+        const string Job = """{"tasks":[{"id":"a","wait_for":{"delay":"50ms"}}]}""";
+        var cluster = new KernelCluster(1, adjust: static (_, usual) => usual with { StepWorkflows = 2 });
+
+        for (var job = 0; job < 3_000; job++)
+        {
+            cluster.Begin(1, KernelCluster.Submission(Job, $"job-{job}"));
+            if (job % 3 == 2) cluster.RunFor(1);
+        }
+
+        Assert.InRange(cluster.Replicas[new NodeId(1)].RunningCount, 100, 200);
+    }
+
+    [Fact]
     public void A_pass_takes_one_step_in_a_millisecond_however_many_inputs_come()
     {
         var (cluster, _) = Filled(nodes: 2);

@@ -29,6 +29,8 @@ internal sealed class Deadlines(ReplicaCall call)
     public IEnumerable<(long Ticks, TaskRef Task)> All => (_urgent.Count == 0 ? _usual.AsEnumerable() : _usual.Concat(_urgent).Order())
         .Select(one => (one.Ticks - SkippedTicks(), one.Task));
 
+    public int Count => _byTask.Count;
+
     // A breaker that closes wakes all its tasks at once, which is a burst too.
     private bool IsCrowded => _dueAtOnce.Count >= CrowdMin;
 
