@@ -1,3 +1,4 @@
+using System.Buffers;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
@@ -12,6 +13,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     private SortedSet<int> _damaged = [];
     private SortedDictionary<int, ShardEntry> _round = [];
     private ShardWriter? _writer;
+    private ArrayBufferWriter<byte> _buffer = new();
 
     // Files that no manifest names, and that are all there is of what they hold until there is a checkpoint again.
     private bool _hasOrphans;
@@ -73,6 +75,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         _writer?.Dispose();
         _writer = null;
         _round = [];
+        _buffer = new();
         DeleteLeftovers();
     }
 
@@ -83,7 +86,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     {
         _writer ??= new ShardWriter(disk, new ShardHeader(owner, piece.Base, piece.Shard));
         Invariant.Holds(_writer.Shard == piece.Shard, "one shard of a checkpoint is written after the other");
-        _writer.Add(piece.Blocks);
+        _writer.Add(piece.Blocks, _buffer);
         if (!piece.EndsShard) return;
         _round[piece.Shard] = _writer.Complete();
         _writer = null;

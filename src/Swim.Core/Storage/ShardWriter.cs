@@ -37,9 +37,11 @@ internal sealed class ShardWriter : IDisposable
     public int Shard => _header.Shard;
 
     /// <summary>Appends blocks, small ones with one write; they are durable once the file is complete.</summary>
-    public void Add(IReadOnlyList<CheckpointBlock> blocks)
+    /// <param name="blocks">The blocks.</param>
+    /// <param name="bytes">A buffer to reuse. A new one for each piece would be a large object, and cause full collections.</param>
+    public void Add(IReadOnlyList<CheckpointBlock> blocks, ArrayBufferWriter<byte> bytes)
     {
-        var bytes = new ArrayBufferWriter<byte>();
+        bytes.ResetWrittenCount();
         foreach (var block in blocks)
         {
             Invariant.Holds(Shards.Of(block.Bucket) == Shard, "a block lies in the file of its shard");

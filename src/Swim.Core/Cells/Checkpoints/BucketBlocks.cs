@@ -13,12 +13,14 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
 {
     // As a frame counts them, which is less than four times their bytes.
     private const int CellsBytes = 4 * CheckpointBlock.PartBytesMin;
+    private const int ScratchBytesMax = 256 << 10;
 
     private readonly int _bucket;
     private readonly List<CompactCells> _parts = [];
     private readonly byte[] _last;
 
-    public BucketBlocks(Bucket bucket)
+    /// <summary>A bucket of the usual size is encoded in <paramref name="scratch"/>, which is free again afterwards.</summary>
+    public BucketBlocks(Bucket bucket, ArrayBufferWriter<byte>? scratch = null)
     {
         _bucket = bucket.Number;
         var (cells, bytes) = (new List<Cell>(), 0);
@@ -31,7 +33,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
             (cells, bytes) = ([], 0);
         }
 
-        _last = Encode(cells, bucket).ToArray();
+        _last = Encode(cells, bucket, bytes < ScratchBytesMax ? scratch : null).ToArray();
     }
 
     public int Count => _parts.Count + 1;
@@ -43,9 +45,10 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     // The context comes last: it must never be ahead of the cells.
-    private ReadOnlyMemory<byte> Encode(List<Cell> cells, Bucket? ended)
+    private ReadOnlyMemory<byte> Encode(List<Cell> cells, Bucket? ended, ArrayBufferWriter<byte>? scratch = null)
     {
-        var buffer = new ArrayBufferWriter<byte>(Math.Max(4_096, cells.Sum(DeltaFrame.BytesOf)));
+        var buffer = scratch ?? new ArrayBufferWriter<byte>(Math.Max(4_096, cells.Sum(DeltaFrame.BytesOf)));
+        buffer.ResetWrittenCount();
         var writer = new MessagePackWriter(buffer);
         DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(_bucket, cells, ended?.Context));
         if (ended is not null) ForgettingCodec.WriteState(ref writer, ended);

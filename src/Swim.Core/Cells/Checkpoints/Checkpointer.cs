@@ -1,3 +1,4 @@
+using System.Buffers;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
@@ -22,6 +23,7 @@ internal sealed class Checkpointer(CellStore store)
     private List<HistoryFile> _dead = [];
     private long _freedBytes;
     private List<WorkflowCells> _loan = [];
+    private ArrayBufferWriter<byte> _scratch = new();
 
     /// <summary>True while a round is under way.</summary>
     public bool IsUnderWay { get => store.History.IsCheckpointUnderWay; private set => store.History.IsCheckpointUnderWay = value; }
@@ -59,6 +61,7 @@ internal sealed class Checkpointer(CellStore store)
         store.History.FreedBytes -= _freedBytes;
         store.Commons.Loans.End(_loan);
         _left.Clear();
+        _scratch = new();
         _round = [];
         IsUnderWay = false;
     }
@@ -70,7 +73,7 @@ internal sealed class Checkpointer(CellStore store)
         foreach (var number in Shards.BucketsOf(shard).Where(number => number >= _nextBucket))
         {
             if (bytes >= PieceBytes) return (blocks, false);
-            var own = store.Find(number) is { } bucket ? new BucketBlocks(bucket) : null;
+            var own = store.Find(number) is { } bucket ? new BucketBlocks(bucket, _scratch) : null;
             if (own is { Count: > 1 } && blocks.Count > 0) return (blocks, false);
             _nextBucket = number + 1;
             if (own is null) continue;
