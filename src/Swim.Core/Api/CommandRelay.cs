@@ -148,12 +148,6 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     private NodeId[] OwnersOf(BucketCommand command)
     {
         var owners = call.Placement.ActingOwners(command.Bucket);
-        var isAlone = owners is [var only] && only == call.Self && command.OwnerLevel <= call.Placement.LevelOf(only);
-        return isAlone ? owners : Ordered(owners, command);
-    }
-
-    private NodeId[] Ordered(NodeId[] owners, BucketCommand command)
-    {
         if (command.OwnerLevel is > 0 and var least) owners = Array.FindAll(owners, one => call.Placement.LevelOf(one) >= least);
         if (Array.IndexOf(owners, command.FirstAsked) > 0) owners = [.. owners.OrderBy(owner => owner != command.FirstAsked)];
         return call.IsDiskFull && Array.IndexOf(owners, call.Self) < 0 ? [.. owners, call.Self] : owners;
