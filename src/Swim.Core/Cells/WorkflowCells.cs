@@ -136,6 +136,7 @@ public sealed partial class WorkflowCells
         var freedBytes = _heldBytes;
         Charge(-freedBytes);
         if (_read is { } read && !_isTaken) Commons.Memory.Release(read);
+        if (!_isTaken) Commons.Memory.SharedBytes -= SharedBytes;
         _isTaken = true;
         Follower?.OnTaken(freedBytes);
     }
@@ -322,9 +323,7 @@ public sealed partial class WorkflowCells
         KeepFounding(cell);
         NoteFlow(cell, isNew: !spot.IsFound);
         if (HasReusableKey && Home is { } home) (home.Keys ??= new()).Add(KeyPlace, Id);
-        var sharedBefore = SharedBytes;
-        _cells.Put(spot, cell);
-        if (SharedBytes != sharedBefore) Charge(sharedBefore - SharedBytes);
+        PutShared(spot, cell);
         Follower?.OnCell(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _definition = null;
         Note(cell);
@@ -375,6 +374,15 @@ public sealed partial class WorkflowCells
 
     /// <summary>Joins the ring of those at one place.</summary>
     internal void ShareWith(WorkflowCells other) => (_nextAtPlace, other._nextAtPlace) = (other._nextAtPlace ?? other, this);
+
+    private void PutShared(CellSpot spot, Cell cell)
+    {
+        var before = SharedBytes;
+        _cells.Put(spot, cell, mayShare: Commons.Memory.SharedBytes < Commons.Shares.OfSharing);
+        if (SharedBytes == before || _isTaken) return;
+        Charge(before - SharedBytes);
+        Commons.Memory.SharedBytes += SharedBytes - before;
+    }
 
     // Few writers write in one workflow. One that comes late is news all the same: who held all that was here before may lack it.
     private void Note(Cell cell)

@@ -124,10 +124,10 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     }
 
     /// <summary>Puts a cell where <see cref="Locate"/> said, in the place of the one that is there.</summary>
-    public void Put(CellSpot spot, Cell cell)
+    public void Put(CellSpot spot, Cell cell, bool mayShare = true)
     {
         if (spot.IsFound) FreeRow(spot);
-        var row = _pages.Add(cell, mayShare: SharedBytes < SharedBytesMax);
+        var row = _pages.Add(cell, mayShare && SharedBytes < SharedBytesMax);
         SharedBytes += _pages.SharedBytesOf(row);
         _kinds |= BitOf(cell.Key.Kind);
         if (spot.IsFound) _decoded?[spot.Index] = cell;

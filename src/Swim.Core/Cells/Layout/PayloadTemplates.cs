@@ -41,7 +41,8 @@ internal sealed class PayloadTemplates
             if (length <= GoodDeltaBytes) return best;
         }
 
-        if (numbers.Count == PerSizeMax) return best;
+        // A payload that is mostly like a template leaves the free places to other handlers.
+        if (numbers.Count == PerSizeMax || length <= payload.Length / 8) return best;
         if (!_byKind.TryGetValue(key.Kind, out var all)) _byKind[key.Kind] = all = [];
         all.Add(payload);
         numbers.Add((byte)all.Count);

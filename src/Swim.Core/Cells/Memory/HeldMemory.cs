@@ -63,6 +63,9 @@ internal sealed class HeldMemory
 
     public long Bytes { get; private set; }
 
+    /// <summary>What templates save. A restart chooses other templates, and may then need this much more.</summary>
+    public long SharedBytes { get; set; }
+
     /// <summary>A cell that shares nothing with a template.</summary>
     public static int Of(Cell cell) => OfRow + OfPayload(cell.Payload.Length);
 

@@ -59,6 +59,9 @@ public readonly record struct MemoryShares(long Bytes)
     /// <summary>What one document may take while it is checked, or the values of one task while they are made.</summary>
     public long OfWork => Bytes / 3;
 
+    /// <summary>What templates may save. A node that refuses new work would reach <see cref="CeilingAt"/> without them.</summary>
+    internal long OfSharing => CeilingAt - RefusesAt;
+
     /// <summary>The workflows that go into one history file.</summary>
     internal long OfBatch => Bytes / 8;
 
