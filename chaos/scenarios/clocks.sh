@@ -91,8 +91,10 @@ means_clock_drift() { has_faketime; }
 fault_clock_drift() {
   local name
   fault_begins "the clock of n2 is 2 % fast, that of n3 2 % slow"
-  fake_clock n2 '+0 x1.02' FAKETIME_DONT_FAKE_MONOTONIC=0
-  fake_clock n3 '+0 x0.98' FAKETIME_DONT_FAKE_MONOTONIC=0
+  # Without the second setting, libfaketime passes faked deadlines to the kernel, and no timer of the node ever fires.
+  local monotonic=(FAKETIME_DONT_FAKE_MONOTONIC=0 FAKETIME_FORCE_MONOTONIC_FIX=1)
+  fake_clock n2 '+0 x1.02' "${monotonic[@]}"
+  fake_clock n3 '+0 x0.98' "${monotonic[@]}"
   # On a slow machine a clock may be off before its node was ever ready, so that is not waited for.
   for name in n2 n3; do
     stop_member "$name"
