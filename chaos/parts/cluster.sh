@@ -50,12 +50,12 @@ wait_member() {
 # stop_member NODE: in order.
 stop_member() {
   kill -TERM "${NODE_PID[$1]}"
-  until_holds "$1 stops" has_exited "${NODE_PID[$1]}" || return
+  until_holds "$1 stops" has_ended "$1" || return
   wait "${NODE_PID[$1]}" 2>/dev/null || true
   unset "NODE_PID[$1]"
 }
 
-has_exited() { ! kill -0 "$1" 2>/dev/null; }
+has_ended() { ! kill -0 "${NODE_PID[$1]}" 2>/dev/null; }
 
 # restart_member NODE: in order, with the options and the environment that it has by now.
 restart_member() {

@@ -21,8 +21,6 @@ tamper_with_syncs() {
 
 syncs() { grep -c "($1)" "$WORK/syncs" || true; }
 has_slow_syncs() { (($(syncs DELAYED) >= 5)); }
-has_ended() { ! kill -0 "${NODE_PID[$1]}" 2>/dev/null; }
-
 means_fsync_fails() { has_tracer; }
 
 fault_fsync_fails() {
