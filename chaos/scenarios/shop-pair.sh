@@ -131,8 +131,9 @@ run_shop_pair() {
   start_job visitor-a visit_shop a
   start_job visitor-b visit_shop b
   for ((round = 0; round < rounds; round++)); do
-    restart_shop a TERM
+    # The survivor goes last: its health then says that it has copied the other's work, which a removal without force needs.
     restart_shop b TERM
+    restart_shop a TERM
     if ((round % 2 == 0)); then restart_shop "${pair[RANDOM % 2]}" KILL; fi
     sleep $((PHASE / 2))
   done
