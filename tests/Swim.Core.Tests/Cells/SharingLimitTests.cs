@@ -33,6 +33,7 @@ public sealed class SharingLimitTests
     [Fact]
     public void A_workflow_that_leaves_gives_its_part_of_the_limit_back_once()
     {
+        _cluster.Ask(1, KernelCluster.Submission(Job, "candidate"));
         _cluster.Ask(1, KernelCluster.Submission(Job, "template"));
         var id = Assert.IsType<Submitted>(_cluster.Ask(1, KernelCluster.Submission(Job, "other"))).Id;
         var cells = _cluster.Replicas[new NodeId(1)].Find(id)!;
