@@ -70,6 +70,12 @@ internal static class NodeCommand
             await terminal.Error.WriteLineAsync($"swim node: {FaultText(failure, options)}").ConfigureAwait(false);
             return ExitCode.Failed;
         }
+        catch (OutOfMemoryException)
+        {
+            var message = $"{options.DataDirectory} does not fit into the memory of this process. Start the node with more memory.";
+            await terminal.Error.WriteLineAsync($"swim node: {message}").ConfigureAwait(false);
+            return ExitCode.Failed;
+        }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
             return ExitCode.Ok;

@@ -49,6 +49,23 @@ internal sealed class LimitedNode : IDisposable
         int PortOf(string name) => int.Parse(Regex.Match(ready, name + @"=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
     }
 
+    /// <summary>Starts the node with a heap that is too small, and returns how it has ended.</summary>
+    public async Task<(int ExitCode, string Errors)> FailToStartAsync(long heapBytes)
+    {
+        Kill();
+        using var process = Launch(["node", "--grpc-port=0", "--http-port=0", "--udp-port=0"], heapBytes);
+        try
+        {
+            var errors = await process.StandardError.ReadToEndAsync().WaitAsync(Patience);
+            await process.WaitForExitAsync();
+            return (process.ExitCode, errors);
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
     /// <summary>Fills the directory from a backup, under the same heap limit.</summary>
     public async Task RestoreAsync(string file, string cluster)
     {
@@ -94,10 +111,10 @@ internal sealed class LimitedNode : IDisposable
 
     private InvalidOperationException Ended() => new($"The node has ended by itself:\n{Log}");
 
-    private Process Launch(string[] arguments) => Process.Start(
+    private Process Launch(string[] arguments, long heapBytes = HeapBytes) => Process.Start(
         new ProcessStartInfo(Environment.ProcessPath!, [Path.Combine(AppContext.BaseDirectory, "swim.dll"), .. arguments, "--data", _directory.Path])
         {
-            Environment = { ["DOTNET_GCHeapHardLimit"] = HeapBytes.ToString("x", CultureInfo.InvariantCulture) },
+            Environment = { ["DOTNET_GCHeapHardLimit"] = heapBytes.ToString("x", CultureInfo.InvariantCulture) },
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;
