@@ -47,6 +47,9 @@ public sealed record MembershipSetup
     /// <summary>The members saved in an earlier life, see <see cref="PersistKnown"/>; empty at the first start.</summary>
     public IReadOnlyList<MemberRecord> Known { get; init; } = [];
 
+    /// <summary>The orderly stops that were saved with <see cref="Known"/>.</summary>
+    internal StoppedEpochs StoppedEpochs { get; init; } = StoppedEpochs.None;
+
     /// <summary>
     /// True if its last life left a cluster that went on. That cluster deletes without waiting for it, and would refuse old work that it
     /// had accepted alone, so it has to join first. An ephemeral node may have left with the last copy of its data, and does not wait.

@@ -148,7 +148,7 @@ public sealed class Placement
     {
         if (!_byId.TryGetValue(node, out var member)) return false;
         if (member.Epoch == epoch) return node != Self && !member.IsLive && member.Meta.IsDraining;
-        return _members.StoppedEpochs.TryGetValue(node, out var stopped) && stopped == epoch && !InjectedBugs.Is(Mutant.OrderlyStopCounts);
+        return _members.StoppedEpochs.Of(node).Contains(epoch) && !InjectedBugs.Is(Mutant.OrderlyStopCounts);
     }
 
     /// <summary>True for a dead member at whose address another one runs now, as after a start with an empty directory.</summary>

@@ -25,6 +25,9 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
     /// <summary>True if the file was missing or cut, and the ID was taken from the log.</summary>
     public bool IsRecovered { get; private init; }
 
+    /// <summary>The orderly stops that were saved with the members.</summary>
+    public StoppedEpochs StoppedEpochs { get; private init; } = StoppedEpochs.None;
+
     /// <summary>Reads it, or makes it in an empty directory; the new epoch is durable before anything uses it.</summary>
     public static Identity Open(IDisk disk)
     {
@@ -32,7 +35,8 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
         var owner = LogOwner.Of(disk);
         var id = IdOf(saved, owner, LogOwner.HasLog(disk));
         IReadOnlyList<MemberRecord> known = [];
-        if (AtomicFile.TryRead(disk, KnownFile) is { } bytes) KnownMembers.TryDecode(bytes, out known);
+        var stopped = StoppedEpochs.None;
+        if (AtomicFile.TryRead(disk, KnownFile) is { } bytes) KnownMembers.TryDecode(bytes, out known, out stopped);
         // An epoch that is too low does no harm: the node adopts a higher one from the members that remember it.
         var last = saved?.Length == Bytes
             ? BinaryPrimitives.ReadUInt64BigEndian(saved.AsSpan(8))
@@ -41,6 +45,7 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
         return new Identity(id, last + 1, known.Any(member => member.Id != id), known)
         {
             IsRecovered = saved?.Length != Bytes && owner is not null,
+            StoppedEpochs = stopped,
         };
     }
 

@@ -274,6 +274,7 @@ public sealed class NodeHost : IAsyncDisposable
             RemoveDeadAfter = _options.RemoveDeadAfter,
             WasMember = identity.WasMember || (_hadData && _options.Discovery is not null),
             Known = identity.Known,
+            StoppedEpochs = identity.StoppedEpochs,
             Seal = seal,
         };
         var header = PeerStreams.IdentityOf(Id, clusterId);

@@ -226,7 +226,8 @@ internal sealed class MembershipHost
     {
         var saved = AtomicFile.TryRead(_disk, KnownFile);
         IReadOnlyList<MemberRecord> known = [];
-        var wasMember = saved is not null && KnownMembers.TryDecode(saved, out known);
+        var stopped = StoppedEpochs.None;
+        var wasMember = saved is not null && KnownMembers.TryDecode(saved, out known, out stopped);
         return new MembershipSetup
         {
             Id = _setup.Id,
@@ -237,6 +238,7 @@ internal sealed class MembershipHost
             InitialMembers = _setup.InitialMembers,
             WasMember = wasMember,
             Known = known,
+            StoppedEpochs = stopped,
         };
     }
 

@@ -65,6 +65,27 @@ public sealed class OrderlyStopTests
         Assert.Equal(staysDraining, Placement.Build(7, 3, Self, second.Members, null).WasStopped(Self, 1));
     }
 
+    [Fact]
+    public void A_node_tells_its_latest_stops_from_its_crashes_over_many_restarts()
+    {
+        var now = new Now(1, 1_700_000_000_000);
+        var setup = new MembershipSetup { Id = Self, Epoch = 1, ClusterId = 7, Meta = Record(Self, 1, isDraining: false).Meta };
+        var members = MembersSnapshot.Empty;
+        for (var epoch = 1UL; epoch <= 13; epoch++)
+        {
+            Assert.True(KnownMembers.TryDecode(KnownMembers.Encode(members), out var known, out var stopped));
+            var restart = setup with { Epoch = epoch, Known = known, StoppedEpochs = stopped };
+            var core = new MembershipCore(restart, new SwimOptions(), new Prng(1));
+            core.Start(now, new Outbox());
+            core.Announce(now, setup.Meta with { IsDraining = epoch is not (7 or 11) }, new Outbox());
+            members = core.Members;
+        }
+
+        var placement = Placement.Build(7, 3, Self, members, null);
+
+        Assert.Equal([3, 4, 5, 6, 8, 9, 10, 12], Enumerable.Range(1, 13).Where(epoch => placement.WasStopped(Self, (ulong)epoch)));
+    }
+
     private static MemberRecord Record(NodeId id, ulong epoch, bool isDraining) =>
         new(id, epoch, 0, MemberState.Alive, new MemberMeta($"n{id.Value}", "h", 1, 2, 3, "", 1) { IsDraining = isDraining });
 

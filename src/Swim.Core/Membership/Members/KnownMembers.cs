@@ -7,6 +7,9 @@ namespace Swim.Core.Membership;
 /// <summary>The bytes of the saved list of members. The host keeps them in the data directory and gives the list back at the next start.</summary>
 public static class KnownMembers
 {
+    // Older releases read no further field. So the epochs take the place of a record's reporters, which they ignore in this file.
+    internal const int StoppedEpochsMax = RecordCodec.ReportersMax;
+
     private const int FormatVersion = 1;
 
     /// <summary>Bytes of all members, ascending by id: [1, [record…]].</summary>
@@ -17,15 +20,23 @@ public static class KnownMembers
         writer.WriteArrayHeader(2);
         writer.Write(FormatVersion);
         writer.WriteArrayHeader(snapshot.Members.Count);
-        foreach (var record in snapshot.Members.Values) writer.WriteRaw(record.Bytes);
+        foreach (var record in snapshot.Members.Values)
+        {
+            var stopped = snapshot.StoppedEpochs.Of(record.Id).Select(static epoch => new NodeId(epoch)).ToArray();
+            writer.WriteRaw(RecordCodec.Encode(record, stopped));
+        }
+
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }
 
     /// <summary>Reads what <see cref="Encode"/> wrote; false, with an empty list, when the bytes are anything else.</summary>
-    public static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members)
+    public static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members) => TryDecode(bytes, out members, out _);
+
+    internal static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members, out StoppedEpochs stopped)
     {
         members = [];
+        stopped = StoppedEpochs.None;
         try
         {
             var views = ReadViews(bytes);
@@ -34,6 +45,7 @@ public static class KnownMembers
             {
                 if (!RecordCodec.TryDecodeMeta(view.Meta, out var meta)) return false;
                 read.Add(new MemberRecord(view.Id, view.Standing.Epoch, view.Standing.Incarnation, view.Standing.State, meta));
+                foreach (var epoch in view.Reporters.Span) stopped = stopped.With(view.Id, epoch.Value);
             }
 
             members = read;

@@ -54,8 +54,11 @@ public sealed class MemberTable
     internal void NoteEarlierLife(MemberRecord last)
     {
         if (last.Meta.IsDraining && Find(last.Id)?.Epoch > last.Epoch)
-            _snapshot = _snapshot with { StoppedEpochs = _snapshot.StoppedEpochs.SetItem(last.Id, last.Epoch) };
+            _snapshot = _snapshot with { StoppedEpochs = _snapshot.StoppedEpochs.With(last.Id, last.Epoch) };
     }
+
+    /// <summary>Takes up the stops that this node knew of before its restart.</summary>
+    internal void Restore(StoppedEpochs saved) => _snapshot = _snapshot with { StoppedEpochs = saved };
 
     /// <summary>Enough others make the same ring of the members: so it is until these make another one.</summary>
     public void AgreeOnRing() => _snapshot = _snapshot with { Version = _snapshot.Version + 1, IsRingAgreed = true };

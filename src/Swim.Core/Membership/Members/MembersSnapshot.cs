@@ -16,11 +16,8 @@ public sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<Nod
     /// <summary>True once enough other members made the same ring of those they know (<see cref="RingAgreement"/>).</summary>
     public bool IsRingAgreed { get; init; } = true;
 
-    /// <summary>
-    /// For each member that has started again, the last of its earlier lives that was draining when it ended. Only this node's own
-    /// knowledge: it is not sent.
-    /// </summary>
-    internal ImmutableDictionary<NodeId, ulong> StoppedEpochs { get; init; } = ImmutableDictionary<NodeId, ulong>.Empty;
+    /// <summary>The earlier lives that this node saw draining when they ended. They are saved, but not sent.</summary>
+    internal StoppedEpochs StoppedEpochs { get; init; } = StoppedEpochs.None;
 
     /// <summary>Nobody is known.</summary>
     public static readonly MembersSnapshot Empty = new(0, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty, 0);
@@ -37,7 +34,7 @@ public sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<Nod
 
     /// <summary>The same without a member that left.</summary>
     internal MembersSnapshot Without(NodeId id) =>
-        this with { Version = Version + 1, Members = Members.Remove(id), StoppedEpochs = StoppedEpochs.Remove(id) };
+        this with { Version = Version + 1, Members = Members.Remove(id), StoppedEpochs = StoppedEpochs.Without(id) };
 
     /// <summary>The members that are Alive or Suspect, ascending by id.</summary>
     public IEnumerable<MemberRecord> Live => Members.Values.Where(member => member.IsLive);

@@ -79,6 +79,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         Traffic.OnAnything(now);
         if (setup.Met is { } met) Meet(met);
         else Become(Own.Record, now);
+        Table.Restore(setup.StoppedEpochs);
         foreach (var record in setup.Known)
         {
             Learn(ViewOf(record), RecordSource.PushPullOfJoiner, now, outbox);
