@@ -97,6 +97,7 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
             Terms = terms,
         };
         var isAnswered = false;
+        var isAccepted = false;
         transcript.Expect(submit.Id, document);
         Try();
         _caller.Repeat(3 * Second, Try);
@@ -108,11 +109,13 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
             return !isAnswered;
         }
 
+        // An earlier try may still be accepted after a later one was refused.
         void OnReply(Reply reply)
         {
-            if (isAnswered || reply is Refused { Reason: not RefusalReason.NotFound }) return;
+            if (isAccepted || reply is Refused { Reason: not RefusalReason.NotFound }) return;
             isAnswered = true;
-            if (reply is Submitted) then?.Invoke(submit.Id);
+            isAccepted = reply is Submitted;
+            if (isAccepted) then?.Invoke(submit.Id);
         }
     }
 }
