@@ -244,6 +244,15 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         SetAsideCount += forgetting.SetAside.Count;
     }
 
+    /// <summary>Drops all that was derived from a workflow, as if its cells had just arrived. The log stays as it is.</summary>
+    internal void Reload(WorkflowCells workflow)
+    {
+        var bucket = workflow.Home!;
+        var cells = workflow.All.ToList();
+        bucket.Take(workflow.Id);
+        foreach (var cell in cells) Apply(bucket, cell, isOwn: false);
+    }
+
     /// <summary>True where an earlier use of the workflow's key has been quarantined here since the start.</summary>
     internal bool FollowsQuarantined(WorkflowCells cells) => _quarantinedUses.TryGetValue(cells.Id, out var old) && old != cells.Created;
 

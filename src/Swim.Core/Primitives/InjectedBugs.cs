@@ -662,6 +662,9 @@ internal enum Mutant
     /// <summary>A child whose tombstone has not arrived is merged with the same child of a later use of its key.</summary>
     EarlierChildMergesIn,
 
+    /// <summary>A child of a later use of a key is quarantined together with the earlier use.</summary>
+    LaterChildIsQuarantined,
+
     /// <summary>A lone node that crashes just after another has joined takes itself for the whole cluster again.</summary>
     FirstPeerIsSavedLate,
 

@@ -13,7 +13,8 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     private readonly SortedDictionary<int, Queue<List<DeltaFrame>>> _undurable = [];
     private readonly Dictionary<(int Node, int Bucket), DotContext> _learned = [];
     private readonly HashSet<(int Node, int Bucket, Dot Dot)> _passedOver = [];
-    private ExcuseCounts? _excuses;
+    private readonly Dictionary<int, HashSet<(int Bucket, Dot Dot)>> _appended = [];
+    private Simulator? _cluster;
     private bool _mixesUses;
     private string? _violation;
 
@@ -29,12 +30,16 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
-        _excuses = cluster.Excuses;
+        _cluster = cluster;
         _mixesUses = cluster.Skew > cluster.World.Forgetting.Grace || cluster.Faults.Exists(static fault => fault is RestoreFault);
     }
 
     /// <inheritdoc/>
-    public void OnRecovered(int node, long position) => _undurable[node] = new Queue<List<DeltaFrame>>();
+    public void OnRecovered(int node, long position)
+    {
+        _undurable[node] = new Queue<List<DeltaFrame>>();
+        _appended[node] = [];
+    }
 
     /// <inheritdoc/>
     public void OnAppended(int node, ReadOnlyMemory<byte> record)
@@ -46,7 +51,7 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
         for (var left = reader.ReadArrayHeader(); left > 0; left--) frames.Add(DeltaFrameCodec.Read(ref reader));
         // A new owner may learn of a write from one that has dropped its tombstone, and then get the tombstone from another.
         _undurable[node].Enqueue(frames.ConvertAll(frame =>
-            frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell))] }));
+            frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell) && !IsRepeated(frame.Bucket, cell))] }));
         foreach (var frame in frames.Where(static frame => frame.Context is not null)) _learned[(node, frame.Bucket)] = frame.Context!;
 
         // With a very wrong clock or an old disk, a push can lose against another use of its key, and repair stores it later.
@@ -55,9 +60,14 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
             for (var seq = push.SeqFrom; seq <= push.SeqTo; seq++) _passedOver.Add((node, push.Bucket, new Dot(push.Writer, seq)));
         }
 
+        // A node that quarantines an earlier use of a key stores the cells of the later one again. Their first record is checked.
+        bool IsRepeated(int bucket, Cell cell) => _mixesUses && !_appended[node].Add((bucket, cell.Dot))
+            && _cluster!.Nodes[node].Replica!.Held.Where(held => held.Number == bucket)
+                .Any(held => held.Forgotten.Aside.Any(aside => aside.Dot == cell.Dot));
+
         bool IsKnown(int bucket, Cell cell) => cell.Key.Kind == CellKind.Tombstone
             ? _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true
-            : _passedOver.Contains((node, bucket, cell.Dot)) && _excuses!.Use(Excuse.OtherUseWasPassedOver, cell.Key.Workflow);
+            : _passedOver.Contains((node, bucket, cell.Dot)) && _cluster!.Excuses.Use(Excuse.OtherUseWasPassedOver, cell.Key.Workflow);
     }
 
     /// <inheritdoc/>

@@ -130,18 +130,24 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
         EarlierChildren.SetAside(call, store, [.. earlier.Take(GarbageCollector.CollectsMax)]);
     }
 
-    // Cells of the later use may have come before its definition. A page of them stays, and repair has to find any more.
+    // Cells of the later use may have come before its definition. A child that has no others stays, and is planned anew under the later
+    // root. Of the rest a page is stored again, and repair has to find any more.
     private void SetAside(Bucket bucket, Cell definition)
     {
         var tree = bucket.Workflows.Where(cells => cells.RootId == definition.Key.Workflow).ToList();
-        var later = tree.SelectMany(static cells => cells.All).Where(cell => cell.Timestamp >= definition.Timestamp).ToList();
-        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], [.. tree.Select(static cells => cells.Id)]));
-        foreach (var cells in tree) call.Outbox.Notify(new WorkflowSetAside(cells.Id));
+        var kept = tree.FindAll(cells => cells.All.All(IsLater) && !InjectedBugs.Is(Mutant.LaterChildIsQuarantined));
+        var earlier = tree.Except(kept).ToList();
+        var later = earlier.SelectMany(static cells => cells.All).Where(IsLater).ToList();
+        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], [.. earlier.Select(static cells => cells.Id)]));
+        foreach (var cells in earlier) call.Outbox.Notify(new WorkflowSetAside(cells.Id));
 
         // Replay applies the cells of a record before what it forgets.
         store.Cut?.Invoke();
         store.Merge(DeltaFrame.Repair(bucket.Number, [definition], null));
         if (later.Sum(static cell => (long)DeltaFrame.BytesOf(cell)) <= DeltaFrame.CellsBytesMax)
             store.Merge(DeltaFrame.Repair(bucket.Number, later, null));
+        kept.ForEach(store.Reload);
+
+        bool IsLater(Cell cell) => cell.Timestamp >= definition.Timestamp;
     }
 }
