@@ -51,7 +51,7 @@ internal static class Rounds
             seconds,
             p50Ms = times.ElementAtOrDefault(times.Length / 2),
             p99Ms = times.ElementAtOrDefault((int)(times.Length * 0.99)),
-            maxMs = times[^1],
+            maxMs = times.LastOrDefault(),
             compilingSeconds = (JitInfo.GetCompilationTime() - compiled).TotalSeconds,
             pausedSeconds = (GC.GetTotalPauseDuration() - paused).TotalSeconds,
             allocatedBytes = GC.GetTotalAllocatedBytes() - allocated,

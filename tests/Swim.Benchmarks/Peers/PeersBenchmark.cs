@@ -82,7 +82,11 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         var (oldNode, newNode) = (await StartNodeAsync(last), await StartNodeAsync(today));
         var oldClient = await StartAsync(last, "client", oldNode.Address);
         var newClient = await StartAsync(today, "client", newNode.Address);
-        await CompareCostAsync("grpc", new Engine([oldClient], oldNode), new Engine([newClient], newNode), share: null, [work]);
+        var (before, now) = (new Engine([oldClient], oldNode), new Engine([newClient], newNode));
+
+        // The warm-up watches only the client, and a node compiles for longer.
+        await Engine.AlternateAsync(work, (before, InFlight), (now, InFlight));
+        await CompareCostAsync("grpc", before, now, share: null, [work]);
     }
 
     private async Task ThreeNodesAsync()
