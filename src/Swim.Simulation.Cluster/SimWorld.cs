@@ -50,6 +50,9 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>True where turns of the state kernels take several inputs, as on a busy node. Their lengths come from the seed.</summary>
     public bool HasLongTurns { get; set; }
 
+    /// <summary>Whether the trace hash includes replies. Encoding them takes time, so an application's test cluster doesn't.</summary>
+    public bool TracesReplies { get; set; }
+
     /// <summary>What work costs the nodes; null where it takes no time. Set before the first one starts.</summary>
     public ProcessorCosts? Costs { get; set; }
 

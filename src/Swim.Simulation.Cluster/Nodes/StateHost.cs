@@ -32,6 +32,7 @@ internal sealed class StateHost
     private readonly TaskRunner _tasks;
     private readonly HistoryHost _history;
     private readonly TurnLengths? _turns;
+    private readonly ReplyTrace? _replies;
     private readonly SortedDictionary<long, Action<Reply>> _asked = [];
     private readonly List<Action<WorkerOutput>> _workers = [];
     private long _lastAsked;
@@ -62,6 +63,7 @@ internal sealed class StateHost
             EndTurn = EndTurn,
         };
         _turns = world.HasLongTurns ? new TurnLengths(new Prng(_prng.NextUInt64())) : null;
+        _replies = world.TracesReplies ? new ReplyTrace(world.Timeline, setup.Index) : null;
         Processor = world.Costs is { } costs ? new Processor(costs, world.Timeline, setup.Index, life, EndTurn) : null;
         _log.ReadAside(Replica);
     }
@@ -243,6 +245,7 @@ internal sealed class StateHost
                 _tasks.Start(start);
                 break;
             case WorkerOutput said:
+                _replies?.Add(said);
                 _workers[(int)said.Connection](said);
                 break;
             case TakeClockBack back:
@@ -260,6 +263,7 @@ internal sealed class StateHost
             case Answer answer:
                 Invariant.Holds(_asked.Remove(answer.CommandId, out var onReply), "a command is answered once");
                 Processor?.Spend(messages: 1, cells: 0);
+                _replies?.Add(answer.CommandId, answer.Reply);
                 onReply(answer.Reply);
                 break;
             case Notice notice:

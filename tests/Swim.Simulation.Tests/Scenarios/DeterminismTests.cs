@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Simulation.Scenarios;
 using Xunit;
 
@@ -19,6 +21,25 @@ public sealed class DeterminismTests
         Assert.Equal(first.TraceHash, second.TraceHash);
         Assert.Equal(first.Metrics, second.Metrics);
         Assert.Equal(first.Virtual, second.Virtual);
+    }
+
+    [Fact]
+    public void Runs_that_differ_only_in_a_reply_have_different_traces()
+    {
+        Assert.Equal(TraceOfRead(1), TraceOfRead(1));
+        Assert.NotEqual(TraceOfRead(1), TraceOfRead(2));
+
+        // A single node sends and stores nothing for a read, but its refusal quotes the unknown ID.
+        static string TraceOfRead(ulong content)
+        {
+            var cluster = new Simulator(1, 1);
+            cluster.World.TracesReplies = true;
+            cluster.Nodes[0].Start();
+            cluster.RunFor(TimeSpan.FromSeconds(5));
+            cluster.Nodes[0].Ask(new GetCommand("default", new WorkflowId(1, content), TimeSpan.Zero), static _ => { });
+            cluster.RunFor(TimeSpan.FromSeconds(1));
+            return cluster.Timeline.Trace.ToString();
+        }
     }
 
     [Fact]
