@@ -1,0 +1,38 @@
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Tests.Control;
+using Swim.Core.Tests.Operations;
+using Xunit;
+
+namespace Swim.Core.Tests.Sagas;
+
+/// <summary>A task is retried manually on one side of a partition, and its success is also reported to the other side.</summary>
+public sealed class UnseenRetryTests
+{
+    [Fact]
+    public void The_effect_of_the_retry_is_compensated_once()
+    {
+        var cluster = new FlowCluster { Door = 2 }.Submit("""
+            {tasks: [
+                {id: charge, after(1000, charge), compensate: {echo(refund)}},
+                {id: approval, depends_on: [charge], wait_for: {event: approve}}]}
+            """).Pass(500);
+        cluster.Operate(new KeepEffectsCommand("default", cluster.Id));
+        Assert.Equal(WorkflowState.Cancelled, cluster.Pass(1_000).Show().State);
+        cluster.Nodes.Cut(1);
+        cluster.Retry();
+        var retry = cluster.Pass(2_000).Starts[^1].Attempt;
+        Assert.Equal(1, retry.Generation);
+
+        // Node 1 reports this to its own planner when the worker that ran the retry reconnects there.
+        var nowMs = cluster.Nodes.NowMs;
+        var success = new AttemptOutcome(AttemptOutcomeKind.Succeeded, Loose.Bytes("charge"), TaskFailure.None, nowMs, nowMs);
+        cluster.Nodes.Give(1, 1, new AttemptEnded(retry, success));
+        cluster.Pass(500).Heal().Cancel();
+        var rollback = cluster.End().Facts!.Rollback!;
+
+        Assert.Single(cluster.Values, static value => value == "refund");
+        Assert.Equal(cluster.Starts[0].IdempotencyKey, Assert.Single(rollback.Effects).Key);
+    }
+}
