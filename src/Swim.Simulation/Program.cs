@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Swim.Core.Primitives;
 using Swim.Simulation.Membership;
-using Swim.Simulation.Mutants;
 using Swim.Simulation.Reports;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Shrinking;
@@ -30,7 +29,6 @@ public static class Program
             return 2;
         }
 
-        if (line.Mutants.Count > 0) return MutantCommand.Run(line, SeedFile.Find(), Console.Out);
         if (line.HuntTime is { } time) return Hunt(line, time);
         if (line.Shrinks) return Shrink(line, line.Spec(line.First));
         var watch = Stopwatch.StartNew();

@@ -83,6 +83,6 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
         if (owner == call.Self) return voter.MayVoteIn(lead.Root.Bucket) ? (lead.Serial, catchUp.IsDone) : default;
         if (!lead.Votes.TryGetValue(owner, out var said)) return default;
         var lacksCells = lead.Stage == LeadershipStage.Preparing && !new RunCopy(lead.Root).Has(said.Vote.Head, said.Vote.Writes);
-        return lacksCells && !InjectedBugs.Is(Mutant.TermSkipsFetch) ? default : (said.Vote.Serial, said.HasCaughtUp);
+        return lacksCells ? default : (said.Vote.Serial, said.HasCaughtUp);
     }
 }

@@ -91,7 +91,7 @@ internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repair
     private void Judge()
     {
         var uncopied = Uncopied.ToList();
-        var missing = InjectedBugs.Is(Mutant.VotesBeforeCatchingUp) ? [] : uncopied.FindAll(member => IsAwaited(member.Id));
+        var missing = uncopied.FindAll(member => IsAwaited(member.Id));
         MayVote = missing.TrueForAll(member => 2 * uncopied.Count < member.Owners);
         IsDone = missing.Count == 0 || (MayVote && store.Roll.HasCaughtUp);
         if (IsDone) store.Keep(NewRoll());

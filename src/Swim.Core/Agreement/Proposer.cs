@@ -50,7 +50,6 @@ internal sealed class Proposer(
     {
         Invariant.Holds(lead is { Stage: LeadershipStage.Open, TailSerial: null }, "a decision follows a firm entry");
         Write(Engage(lead.Root), lead.Tail, id, body, rewindsTo);
-        if (InjectedBugs.Is(Mutant.DecisionActsAtOnce)) MarkFirm(lead);
         Review(lead);
     }
 
@@ -106,8 +105,7 @@ internal sealed class Proposer(
     private bool IsOver(Leadership lead) => store.Find(lead.Root.Id) != lead.Root || !call.Plans(lead.Root);
 
     private bool HasTerm(Leadership lead) =>
-        lead.Basis == (catchUp.RingCount, store.Writer)
-        && (RunCopy.TermOf(lead.Root) == lead.Term || InjectedBugs.Is(Mutant.HigherTermIgnored));
+        lead.Basis == (catchUp.RingCount, store.Writer) && RunCopy.TermOf(lead.Root) == lead.Term;
 
     private Leadership Engage(WorkflowCells root)
     {

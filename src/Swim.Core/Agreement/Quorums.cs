@@ -10,15 +10,10 @@ internal sealed class Quorums(ReplicaCall call)
     private NodeId? _repairedPartner;
 
     private bool IsAlone => call.Placement.Partner is { } partner
-        && (_repairedPartner == partner || InjectedBugs.Is(Mutant.AloneUnrepaired))
-        && (call.Placement.WasStopped(partner, call.Placement.EpochOf(partner))
-            || (InjectedBugs.Is(Mutant.AloneAfterCrash) && call.Placement.IsDown(partner)));
+        && _repairedPartner == partner
+        && call.Placement.WasStopped(partner, call.Placement.EpochOf(partner));
 
-    public int SizeOf(int bucket)
-    {
-        if (InjectedBugs.Is(Mutant.MinorityDecides)) return (CountUp(bucket) / 2) + 1;
-        return IsAlone ? 1 : (call.Placement.Map.HomeOwners(bucket).Length / 2) + 1;
-    }
+    public int SizeOf(int bucket) => IsAlone ? 1 : (call.Placement.Map.HomeOwners(bucket).Length / 2) + 1;
 
     /// <summary>True if enough home owners seem to be up.</summary>
     public bool IsReachable(int bucket) => CountUp(bucket) >= SizeOf(bucket);

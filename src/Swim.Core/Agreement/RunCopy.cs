@@ -11,7 +11,7 @@ namespace Swim.Core.Agreement;
 /// <summary>What this node has of a run. Until the run has begun, its rivals for the key count as part of it, so that only one begins.</summary>
 internal readonly struct RunCopy(WorkflowCells root)
 {
-    private readonly WorkflowCells[] _contenders = root.HasFirmEntry || InjectedBugs.Is(Mutant.RivalsDecideApart)
+    private readonly WorkflowCells[] _contenders = root.HasFirmEntry
         ? [root]
         : [root, .. root.Rivals.Where(static rival => rival.Method is not null)];
 

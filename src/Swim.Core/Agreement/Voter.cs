@@ -32,7 +32,7 @@ internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, 
     {
         using var holding = root.TakeInHand();
         var copy = new RunCopy(root);
-        var term = InjectedBugs.Is(Mutant.HigherTermIgnored) ? ask.Tail.Term : copy.Term;
+        var term = copy.Term;
         if (term.CompareTo(ask.Tail.Term) > 0) return new TermVote(ask.Run, term, 0, default, []);
 
         var hasEntry = ask.Tail.Number > 0;

@@ -31,7 +31,7 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
     private bool IsDispensable(NodeId owner, bool hasOwnerAnswered)
     {
         var placement = call.Placement;
-        if (owner == placement.Partner) return hasOwnerAnswered && (copied.Has(owner) || InjectedBugs.Is(Mutant.PairAnswersUnrepaired));
+        if (owner == placement.Partner) return hasOwnerAnswered && copied.Has(owner);
         var wasStopped = placement.WasStopped(owner, placement.EpochOf(owner));
         return copied.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && wasStopped));
     }

@@ -79,8 +79,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     // The key may have been used again, which an owner that has yet to answer would know.
     private bool MayBeOutdated(Relay relay, Reply reply) =>
-        relay.IsOfClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay)
-        && !InjectedBugs.Is(Mutant.OldTombstoneAnswersFirst);
+        relay.IsOfClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay);
 
     private Refused? WhyNot(BucketCommand command, int level)
     {
@@ -157,9 +156,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     // Owners that have not answered may have what this one lacks.
     private static Reply AsLastResort(Reply refusal) =>
-        refusal is Refused { Reason: RefusalReason.NotFound } && !InjectedBugs.Is(Mutant.FullDiskDeniesWorkflow)
-            ? DiskFull.CannotSay
-            : refusal;
+        refusal is Refused { Reason: RefusalReason.NotFound } ? DiskFull.CannotSay : refusal;
 
     private bool AwaitsDownOwner(Relay relay) => relay.Asked is { } owner && call.Placement.IsDown(owner);
 
@@ -170,7 +167,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         if (reply is not Refused { Reason: RefusalReason.NotFound } unknown || relay.Denial?.Code == WorkflowFinder.Collected) return null;
         relay.Strangers.Add(from);
         var verdict = absence.Judge(relay, unknown);
-        if (verdict != unknown || !relay.IsOfClient || InjectedBugs.Is(Mutant.LastOwnerIsNotAsked)) return verdict;
+        if (verdict != unknown || !relay.IsOfClient) return verdict;
         if (unknown.Code == "TASK_NOT_FOUND") return verdict;
 
         // Just after a partition, a single owner or a former stand-in may have it.

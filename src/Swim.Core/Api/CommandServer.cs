@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Repair;
 
@@ -42,7 +41,7 @@ internal sealed class CommandServer(
         }
 
         // It does not know yet what the former owners know: neither what there is nor who has a key.
-        if (initialSync.IsUnderWay(command.Bucket) && !InjectedBugs.Is(Mutant.NewOwnerKnowsNothing)) return OwnerRefusals.NotYet;
+        if (initialSync.IsUnderWay(command.Bucket)) return OwnerRefusals.NotYet;
         offenders.Delete(command, id);
         return serve(asker, command);
     }

@@ -2,7 +2,6 @@ using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Journals;
@@ -19,8 +18,7 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
         RefusalReason.Unavailable, "NOT_CONFIRMED", "Too few owners of the workflow have confirmed this in time. Repeat the request.");
 
     /// <summary>Returns the nearest run of a workflow method from the workflow upwards, or null unless that is open.</summary>
-    public static WorkflowCells? RunOf(WorkflowCells cells) =>
-        cells.NearestRun is { IsOpen: true } root && !InjectedBugs.Is(Mutant.SignalAckedUnconfirmed) ? root : null;
+    public static WorkflowCells? RunOf(WorkflowCells cells) => cells.NearestRun is { IsOpen: true } root ? root : null;
 
     /// <summary>A forced cancel is not refused for a lost decision, since it is the remedy for that.</summary>
     public Refused? WhyNot(WorkflowCells? run, bool isForced = false)

@@ -74,7 +74,7 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
     private bool MayLackCause(WorkflowCells cells, RunState run)
     {
         if (run.Outcome is not (WorkflowState.Failed or WorkflowState.Partial) || run.CountOf(TaskState.Cancelled) == 0) return false;
-        if (cells.Phase != WorkflowPhase.Active || InjectedBugs.Is(Mutant.EndIsShownAcrossGap)) return false;
+        if (cells.Phase != WorkflowPhase.Active) return false;
         foreach (var write in cells.LastWrites)
         {
             if (write.Seq <= cells.Home!.Context.SeenUpTo(write.Writer)) continue;

@@ -97,7 +97,7 @@ internal sealed class KeyCalls(
 
     private Refused? WhyNotServe(BucketCommand command)
     {
-        if (!duties.Leads(command.Bucket) && !InjectedBugs.Is(Mutant.AnyOwnerServesKeys)) return OwnerRefusals.NotPlanner;
+        if (!duties.Leads(command.Bucket)) return OwnerRefusals.NotPlanner;
         if (!call.Placement.Acts(command.Bucket)) return OwnerRefusals.NotOwner;
         return cap.IsBarred(command.Bucket) ? cap.Refusal : NeededLevel.WhyNotStore(call, store, command);
     }
@@ -109,7 +109,7 @@ internal sealed class KeyCalls(
         var aheadUs = id.UnixUs - Math.Max(NowUs + AheadUsMax, latestUs + CallId.UsPerMs);
         var isBehind = id.UnixUs <= latestUs && !jobs.Exists(job => job.LatestCall == id);
         var wasClockSetBack = latestUs > NowUs + ImplausibleUs && id.UnixUs <= NowUs + AheadUsMax;
-        if ((isNew && (aheadUs > 0 || isBehind) && !InjectedBugs.Is(Mutant.SlowClockIsBelieved)) || wasClockSetBack)
+        if ((isNew && (aheadUs > 0 || isBehind)) || wasClockSetBack)
         {
             return new Refused(RefusalReason.FailedPrecondition, OutOfOrder,
                 "The time in call_id does not fit the earlier calls with this key. Repeat the call with the call_id of this error.")

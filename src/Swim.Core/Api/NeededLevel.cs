@@ -16,8 +16,7 @@ internal static class NeededLevel
         new(RefusalReason.Unavailable, "NEWER_LANGUAGE", "This node's version is too old to read the workflow. Another node can answer.");
 
     /// <summary>The level that the cluster has to use for the command; 0 for all that the first release has.</summary>
-    public static int Of(BucketCommand command, int least = 0) =>
-        InjectedBugs.Is(Mutant.NeededLevelIgnored) ? 0 : Math.Max(command.ClusterLevel, least);
+    public static int Of(BucketCommand command, int least = 0) => Math.Max(command.ClusterLevel, least);
 
     /// <summary>The refusal that names the member which does not understand that level; null where all do.</summary>
     public static Refused? WhyNot(ReplicaCall call, int level)

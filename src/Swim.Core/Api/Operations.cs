@@ -26,7 +26,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
     public Reply Carry(OperateCommand command) => command switch
     {
         DeleteCommand => Delete(),
-        _ when _root.Find(CellKind.Intervention, Intervention.KeyOf(command)) is { } known && !InjectedBugs.Is(Mutant.RequestsCountTwice) =>
+        _ when _root.Find(CellKind.Intervention, Intervention.KeyOf(command)) is { } known =>
             Done with { Count = CellPayloads.Read(known, Intervention.Read).Tasks },
         RetryCommand retry => Retry(retry),
         PauseCommand pause => Pause(pause),
@@ -122,7 +122,6 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
         if (command.IsPaused && (!_root.IsOpen || _root.Phase != WorkflowPhase.Active))
             return Refuse("WORKFLOW_ENDED", $"The workflow is {EnumName.Of(_root.Run!.Outcome)}: there is nothing to pause.");
         writes.Write(new CellKey(_root.Id, CellKind.Paused, default), CellPayloads.Write((ref writer) => writer.Write(command.IsPaused)));
-        if (!command.IsPaused && InjectedBugs.Is(Mutant.ResumeUndoesCancel)) new Reopener(call, writes).Activate(_root);
         Note(command, command.IsPaused ? HistoryKind.Paused : HistoryKind.Resumed, 0);
         return Done;
     }
@@ -146,7 +145,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
     {
         if (cells != _root) return Refuse("IS_CHILD", $"A child is deleted with its top-level workflow, {_root.Id}.");
         if (cells.IsOpen) return Refuse("WORKFLOW_RUNNING", "The workflow has not ended: cancel it first.");
-        if (cells.Run!.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires))
+        if (cells.Run!.Effects?.Debts.Failed > 0)
             return Refuse(RollbackView.FailedCode, "An undo of this workflow has failed. Use 'swim retry' or 'swim waive' first.");
         if (cells.IsHaltedByFork) return Refuse(Forks.Code, Forks.BlockOf(cells).Message);
         // Children that nothing follows are left to the collector.

@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
 
@@ -22,8 +21,7 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
         "The workflow has ended and cannot be read from this node's history files, and no other node stores it. Its key stays taken "
         + "until it expires. To give it up now, stop the node and run 'swim log drop-unreadable'.");
 
-    public bool MustWait(BucketCommand command) => (MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command)))
-        && !(command is SubmitCommand && InjectedBugs.Is(Mutant.SealedKeyIsFree));
+    public bool MustWait(BucketCommand command) => MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command));
 
     /// <summary>Gives a refusal, or null: then <paramref name="serve"/> is called later, and its reply is sent.</summary>
     public Refused? Wait(Origin asker, BucketCommand command, Func<Reply?> serve)

@@ -104,6 +104,5 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
     private void Reply(SubmitWait wait, Reply reply) => wait.Origin.Answer(call, MayBeQuarantined(wait) ? OwnerRefusals.NotOwner : reply);
 
     // Owners also become equal when this one quarantines the workflow, and then none of them has the write.
-    private bool MayBeQuarantined(SubmitWait wait) =>
-        store.SetAsideCount != wait.SetAsideBefore && store.HasQuarantined(wait.Id) && !InjectedBugs.Is(Mutant.QuarantinedWriteIsAcked);
+    private bool MayBeQuarantined(SubmitWait wait) => store.SetAsideCount != wait.SetAsideBefore && store.HasQuarantined(wait.Id);
 }

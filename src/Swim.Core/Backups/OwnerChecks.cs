@@ -62,9 +62,7 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
     {
         var homes = call.Placement.Map.HomeOwners(check.Bucket).ToArray();
         // Any member may have stood in for an owner, and may not have handed the bucket over yet.
-        var others = InjectedBugs.Is(Mutant.BackupSkipsStandIns)
-            ? Array.FindAll(call.Placement.ActingOwners(check.Bucket), owner => owner != call.Self)
-            : [.. call.Placement.LivePeers];
+        var others = call.Placement.LivePeers.ToArray();
         var isOver = call.Now.Ticks >= check.UntilTicks;
         var hasAll = others.All(owner => HasAllOf(check, owner));
         // Every turn comes here, and mostly finds an answer still missing.

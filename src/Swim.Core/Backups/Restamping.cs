@@ -112,7 +112,7 @@ internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
             var (places, tombstones) = Thaw(bucket, address);
             Restamp(bucket, places.SelectMany(bucket.WorkflowsAt), tombstones, stamps);
             foreach (var cells in places.SelectMany(bucket.WorkflowsAt)) DerivedRun.Of(cells).NoteReviewed();
-            if (!InjectedBugs.Is(Mutant.RestampingHoldsBucket)) history.OnMerged(bucket);
+            history.OnMerged(bucket);
         }
     }
 

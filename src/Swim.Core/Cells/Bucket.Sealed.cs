@@ -1,5 +1,4 @@
 using Swim.Core.Cells.Packs;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
@@ -139,8 +138,7 @@ public sealed partial class Bucket
                 Merge(cell);
         }
 
-        static bool Outlives(Cell? lineage, Cell tombstone) =>
-            lineage?.Timestamp > tombstone.Timestamp && !InjectedBugs.Is(Mutant.SealedTombstoneBuriesChild);
+        static bool Outlives(Cell? lineage, Cell tombstone) => lineage?.Timestamp > tombstone.Timestamp;
     }
 
     private bool HasAt(ulong place) => _byPlace.ContainsKey(place) || Forgotten.FirstAt(place) is not null;
@@ -150,7 +148,7 @@ public sealed partial class Bucket
     // A new child is a change of its tree.
     private void ThawFor(Cell cell)
     {
-        if (_loaded is null || _isLoading || InjectedBugs.Is(Mutant.ChangeLeavesPackAlive)) return;
+        if (_loaded is null || _isLoading) return;
         foreach (var place in PackPlaces.Of([cell])) Thaw(place);
     }
 

@@ -177,7 +177,7 @@ public sealed partial class Bucket
     internal HashSet<ulong> NamedWriters()
     {
         var named = NamedWriters(CellsAndTombstones);
-        if (Sealed is not null && !InjectedBugs.Is(Mutant.SealedWritersUnnamed)) named.UnionWith(Sealed.Sums.Writers);
+        if (Sealed is not null) named.UnionWith(Sealed.Sums.Writers);
         return named;
     }
 

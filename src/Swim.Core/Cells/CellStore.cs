@@ -150,7 +150,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public void CutIfWide()
     {
         // The next step may write in its own bucket and in the system's.
-        if (_record.BucketCount >= TouchedBuckets.NamedMax - 1 && !InjectedBugs.Is(Mutant.RecordOfAnyWidth)) Cut?.Invoke();
+        if (_record.BucketCount >= TouchedBuckets.NamedMax - 1) Cut?.Invoke();
     }
 
     /// <summary>Adds the workflows changed since the last call, in no order.</summary>
@@ -216,14 +216,13 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         Writers.Note(frame);
         _rollback.Look(frame, Writer, Math.Max(bucket.Context.SeenUpTo(Writer), _lastOwn.Of(Writer, frame.Bucket)) + 1);
         // The news of lost writes and the next writer ID must be one record, without writes under the old one.
-        if (_rollback.IsSeen && _record.HasOwn && !InjectedBugs.Is(Mutant.RollbackWaitsForTurn)) Cut?.Invoke();
+        if (_rollback.IsSeen && _record.HasOwn) Cut?.Invoke();
         Merging?.Invoke(frame);
         var applied = Apply(bucket, frame.Cells);
         var seen = bucket.Context.SeenUpTo(frame.Writer);
         // Writes beyond a gap are kept one by one; a frame that claims very many is left to repair, which closes the gap.
         var isTakenIn = frame.Writer != 0 && seen < frame.SeqTo && (frame.SeqFrom <= seen + 1 || frame.SeqTo - frame.SeqFrom < GapSpanMax);
-        var from = InjectedBugs.Is(Mutant.ContextAheadOfData) ? 1 : frame.SeqFrom;
-        var advances = isTakenIn && bucket.Context.AddRange(frame.Writer, from, frame.SeqTo);
+        var advances = isTakenIn && bucket.Context.AddRange(frame.Writer, frame.SeqFrom, frame.SeqTo);
         var learns = frame.Context is not null && bucket.Context.Merge(frame.Context);
         if (applied.Count == 0 && !learns && !advances) return false;
         _record.AddReceived(applied.Count == frame.Cells.Count ? frame : frame with { Cells = applied });
@@ -315,7 +314,6 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public void EndReadingHistory()
     {
         Packs = new PackRecovery(Commons, null);
-        if (InjectedBugs.Is(Mutant.ReplayedPacksAreNotCounted)) return;
         // The packs that the replay has loaded and not changed leave in a moment. The next start needs them again, until a checkpoint.
         History.FreedBytes += History.Loaded.Where(pack => Find(pack.Address.Bucket)?.IsLoaded(pack) == true).Sum(static pack => pack.HeldBytes);
     }
@@ -371,7 +369,6 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// </summary>
     public void LoseBlock(int bucket)
     {
-        if (InjectedBugs.Is(Mutant.DamageForgotten)) return;
         _damaged.Add(bucket);
         _unsaved.Add(bucket);
         Find(bucket)?.LoseKnowledge();
@@ -380,7 +377,6 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// <summary>As above, for every bucket there may be.</summary>
     public void LoseAll()
     {
-        if (InjectedBugs.Is(Mutant.DamageForgotten)) return;
         _isAllDamaged = true;
         _unsaved.UnionWith(_buckets.Keys);
         foreach (var bucket in _buckets.Values) bucket.LoseKnowledge();
@@ -455,7 +451,6 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     {
         foreach (var cell in frame.Cells) clock.Restore(cell.Timestamp);
         Packs.LoadAt(Find(frame.Bucket), PackPlaces.Of(frame.Cells));
-        if (InjectedBugs.Is(Mutant.DotsBeginAnew) && frame.Writer == Writer) frame = frame with { SeqTo = 0 };
         Merge(IsPossiblyDamaged(frame.Bucket) ? DeltaFrame.Repair(frame.Bucket, frame.Cells, null) : frame);
     }
 
@@ -474,7 +469,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     private ulong Clear(int number, ulong known)
     {
         var bucket = Open(number);
-        var last = InjectedBugs.Is(Mutant.DropForgetsOwnWrites) ? 0 : Math.Max(known, bucket.Context.Highest(Writer));
+        var last = Math.Max(known, bucket.Context.Highest(Writer));
         _buckets.Remove(number);
         _byNumber[number] = null;
         bucket.Leave();

@@ -51,7 +51,7 @@ public sealed partial class WorkflowCells
     private bool LacksLineage => Lineage is null && HeadOf(Submission!.Definition) is { } head && CanonicalWorkflow.IsChild(head.Span);
 
     // A lineage is part of the ID, so no other can be true. What runs keeps its place in the tree, whatever is merged later.
-    private bool MayTakeLineage => !_wasRead || InjectedBugs.Is(Mutant.ChildIdWithoutInput);
+    private bool MayTakeLineage => !_wasRead;
 
     /// <summary>A workflow of the same bucket; null unless it can be run here.</summary>
     internal WorkflowCells? Relative(WorkflowId id) => Home?.Find(id) is { Definition: not null } cells ? cells : null;

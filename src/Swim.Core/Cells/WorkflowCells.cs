@@ -162,11 +162,10 @@ public sealed partial class WorkflowCells
     {
         get
         {
-            if (InjectedBugs.Is(Mutant.KeyByArrival)) return Rivals.Where(rival => rival.Version > Version).MaxBy(static rival => rival.Version)?.Id;
             if (Entered is { Cause: StopCause.Superseded, By: var by } && by != default) return by;
             if (_nextAtPlace is null) return null;
             // A workflow method that has begun keeps its key, or its rival would repeat its effects.
-            var holder = Rivals.Append(this).Min(static one => (!one.HasFirmEntry || InjectedBugs.Is(Mutant.RivalsDecideApart), one.Id)).Id;
+            var holder = Rivals.Append(this).Min(static one => (!one.HasFirmEntry, one.Id)).Id;
             return holder == Id ? null : holder;
         }
     }

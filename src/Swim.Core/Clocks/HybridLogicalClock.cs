@@ -52,7 +52,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     public SkewVerdict Witness(Now now, HlcTimestamp remote)
     {
         var verdict = Judge(now, remote);
-        if ((verdict == SkewVerdict.Accept || InjectedBugs.Is(Mutant.PoisonFollowed)) && remote > Last) Last = remote;
+        if (verdict == SkewVerdict.Accept && remote > Last) Last = remote;
         return verdict;
     }
 
@@ -66,7 +66,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
 
     /// <summary>When something happens that gets this stamp now: at the stamp's time, unless a wrong clock has left the stamps ahead.</summary>
     internal static long TimeOf(Now now, HlcTimestamp stamp) =>
-        Judge(now, stamp) == SkewVerdict.Accept || InjectedBugs.Is(Mutant.DeadlineOfTwoClocks) ? stamp.PhysicalMs : now.WallMs;
+        Judge(now, stamp) == SkewVerdict.Accept ? stamp.PhysicalMs : now.WallMs;
 
     /// <summary>All that was stamped later than this has been stamped anew.</summary>
     internal void SetBack(HlcTimestamp latest) => Last = Bound = latest;
@@ -74,7 +74,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     /// <summary>Starts no lower than a stamp found in this node's own log.</summary>
     public void Restore(HlcTimestamp durable)
     {
-        if (durable > Last && !InjectedBugs.Is(Mutant.StampsForgotten)) Last = durable;
+        if (durable > Last) Last = durable;
     }
 
     /// <summary>The bound of an earlier life, found in this node's own log.</summary>

@@ -53,9 +53,8 @@ public sealed record SubmitCommand(
     internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
 
     // On a thin link, a node that gave up sooner would send the submission again and again, and discard each answer as late.
-    internal override TimeSpan TransferTime => InjectedBugs.Is(Mutant.LargeSubmissionTimesOut)
-        ? TimeSpan.Zero
-        : TimeSpan.FromSeconds(Math.Clamp((Bytes - QuickBytes) / ThinBytesPerSecond, 0, TransferSecondsMax));
+    internal override TimeSpan TransferTime =>
+        TimeSpan.FromSeconds(Math.Clamp((Bytes - QuickBytes) / ThinBytesPerSecond, 0, TransferSecondsMax));
 
     private int Bytes => Definition.Length + Plan.Length + Input.Length;
 

@@ -29,9 +29,7 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
     public int CompareTo(TaskStatus? other)
     {
         if (other is null) return 1;
-        if (InjectedBugs.Is(Mutant.LastWriterWinsStatus)) return Timestamp.CompareTo(other.Timestamp);
         var order = Generation.CompareTo(other.Generation);
-        if (order == 0 && InjectedBugs.Is(Mutant.LaterAttemptReopens)) order = Attempt.CompareTo(other.Attempt);
         if (order == 0) order = Rank.CompareTo(other.Rank);
         if (order != 0) return order;
         return Rank > 0 ? CompareTerminal(other) : CompareOpen(other);

@@ -18,7 +18,7 @@ internal sealed class PlannerBids(NodeId planner, Turns turns)
     {
         var before = _bids;
         // One that does not say takes turns with the others.
-        if (bids.Count == 0 || InjectedBugs.Is(Mutant.BidsIgnored)) bids = [new Bid(new Precedence(Priority.Normal, 0, planner.Value), 0)];
+        if (bids.Count == 0) bids = [new Bid(new Precedence(Priority.Normal, 0, planner.Value), 0)];
         _bids = [.. bids.Select(bid => (bid.Precedence, turns.Join("", bid.Precedence), (long)bid.Count))];
         foreach (var bid in before) turns.Leave(bid.Share);
         foreach (ref var bid in _bids.AsSpan()) (bid.Left, outstanding) = (bid.Left - outstanding, Math.Max(0, outstanding - bid.Left));

@@ -161,7 +161,7 @@ public sealed class SchedulerCore
     {
         if (!_running.Remove(attempt, out var planner)) return;
         _leases.Remove(attempt);
-        if (_mayBeSignalled.Remove(attempt) && outcome.Failure.Code == ProgramFailed && !InjectedBugs.Is(Mutant.OrderlyStopCounts))
+        if (_mayBeSignalled.Remove(attempt) && outcome.Failure.Code == ProgramFailed)
             outcome = outcome with { Kind = AttemptOutcomeKind.Stopped, Failure = Losses.Stop };
         if (_ledger.Preemptibles.Remove(attempt) && outcome.Kind == AttemptOutcomeKind.Stopped)
             outcome = outcome with { Failure = Losses.Preemption };
@@ -198,7 +198,7 @@ public sealed class SchedulerCore
         var attempt = dispatch.Attempt;
         var isForThisLife = dispatch.ExecutorEpoch == call.Placement.Epoch;
         var group = isForThisLife && dispatch.ForWorker is { } terms ? _workers.Groups.Find(terms.Group) : null;
-        if (isForThisLife || InjectedBugs.Is(Mutant.CreditsOfFormerLifeCount))
+        if (isForThisLife)
             (dispatch.ForWorker is null ? _ledger : group?.Ledger)?.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
         // Who sends it again asks what became of it. Another life may have begun it: that this is a new one the members say.
         if (_running.ContainsKey(attempt) || _workers.Attempts.Runs(attempt))
@@ -209,7 +209,7 @@ public sealed class SchedulerCore
 
     private void BeginOrHandBack(ExecutorCall call, NodeId from, Dispatch dispatch)
     {
-        var isExpired = dispatch.LeaseUntilUnixMs > 0 && call.Now.WallMs >= dispatch.LeaseUntilUnixMs && !InjectedBugs.Is(Mutant.LeaseEndless);
+        var isExpired = dispatch.LeaseUntilUnixMs > 0 && call.Now.WallMs >= dispatch.LeaseUntilUnixMs;
         var mayBegin = !isExpired && !IsDraining && !_leases.IsTurnedAway(dispatch.Attempt);
         if (mayBegin && (dispatch.ForWorker is null ? TryBegin(call, from, dispatch) : _workers.TryAssign(call, from, dispatch))) return;
         // Whoever hears of it lets another begin: a copy of this dispatch must not.
@@ -239,7 +239,6 @@ public sealed class SchedulerCore
 
     private void StopExpired(Now now, Outbox outbox)
     {
-        if (InjectedBugs.Is(Mutant.LeaseEndless)) return;
         foreach (var attempt in _leases.TakeExpired(now)) outbox.Add(new StopTask(attempt));
         if (now.Ticks >= _leaseTimerTicks) _leaseTimerTicks = long.MaxValue;
         WatchLeases(outbox);

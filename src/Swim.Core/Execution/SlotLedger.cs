@@ -81,7 +81,7 @@ public sealed class SlotLedger(int slots)
     /// </summary>
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> Grant(int running)
     {
-        if (_hasWrittenOff && !InjectedBugs.Is(Mutant.TakenSlotStaysPromised)) Withdraw(running + Outstanding - slots);
+        if (_hasWrittenOff) Withdraw(running + Outstanding - slots);
         return GrantOf(slots - running);
     }
 
@@ -89,7 +89,7 @@ public sealed class SlotLedger(int slots)
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> GrantOf(int idle)
     {
         if (IsClosed) return Tell(recall: true, spare: 0, null);
-        var free = idle - (InjectedBugs.Is(Mutant.CreditsTwice) ? 0 : (int)Math.Min(slots, Outstanding));
+        var free = idle - (int)Math.Min(slots, Outstanding);
         for (; free > 0 && (ServeNeed() ?? ServeWish()) is { } next; free--) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
         var (first, spare) = (FirstInNeed(), (long)free);
         for (var at = 0; at < _accounts.Count; at++) spare += _accounts.GetValueAtIndex(at).Surplus;
@@ -135,7 +135,7 @@ public sealed class SlotLedger(int slots)
     private List<(NodeId Planner, CreditGrant Grant)> Tell(bool recall, long spare, Priority? waiting)
     {
         var told = new List<(NodeId, CreditGrant)>();
-        var common = Preemptibles.Load with { Waiting = InjectedBugs.Is(Mutant.BidsIgnored) ? null : waiting };
+        var common = Preemptibles.Load with { Waiting = waiting };
         foreach (var (planner, account) in _accounts)
         {
             var isRecalled = (recall && account.CanSpare) || account.IsWithdrawn;

@@ -136,8 +136,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         else if (timer == Sealer.Timer) parts.History.Sealer.OnTimer();
         else if (timer == RunScans.Timer) parts.Commands.Scans.OnTimer();
         // Replay applies the cells of a record before what it forgets. So nothing may be written after a tick in its record.
-        if (InjectedBugs.Is(Mutant.ForgettingWithinTurn)) GoOnOrEnd();
-        else End();
+        End();
     }
 
     /// <summary>False before this node takes part, and for a node that was removed and has not begun anew.</summary>
@@ -179,7 +178,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         HasOpenTurn = true;
         parts.Commands.ServeOwn();
         // The next input must see a new level or a removal, and planning needs what is left of the budget.
-        if (_store.HasSystemNews || (_store.Budget.IsSpentOnInputs && !InjectedBugs.Is(Mutant.TurnWithoutBudget))) End();
+        if (_store.HasSystemNews || _store.Budget.IsSpentOnInputs) End();
         else _store.CutIfWide();
     }
 

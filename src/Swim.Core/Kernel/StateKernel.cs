@@ -8,7 +8,6 @@ using Swim.Core.Ownership;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Gossip;
 using Swim.Core.Storage;
 
 namespace Swim.Core.Kernel;
@@ -77,8 +76,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// </summary>
     public CheckpointPiece NextPiece()
     {
-        Invariant.Holds(
-            !replica.HasOpenTurn || InjectedBugs.Is(Mutant.CheckpointWithinTurn), "a checkpoint has no cell that the log lacks");
+        Invariant.Holds(!replica.HasOpenTurn, "a checkpoint has no cell that the log lacks");
         return replica.NextPiece(_appended);
     }
 
@@ -218,7 +216,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
 
     private void StandStill(Now now)
     {
-        if (!InjectedBugs.Is(Mutant.FullDiskWithinTurn)) CloseReplica(now);
+        CloseReplica(now);
         // Others may have run those tasks by the time that these could leave. Where that is not so the planner asks again, with
         // the same token.
         _held.Withdraw(static output => output is SendToPeer { Message: Dispatch });
@@ -227,7 +225,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         foreach (var answer in answers.Cast<Answer>())
         {
             // What another node has told was durable there.
-            if (answer.ServedHere is not { } command || InjectedBugs.Is(Mutant.OwnAnswerLeavesFullDisk)) Give(answer);
+            if (answer.ServedHere is not { } command) Give(answer);
             else if (command.IsRead) replica.AnswerRead(now, answer.CommandId, command, _ofReplica);
             else Give(new Answer(answer.CommandId, DiskFull.CannotSay));
         }
@@ -305,7 +303,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     // that is not durable.
     private void CollectOfReplica(Now now)
     {
-        if (replica is { HasOpenTurn: true, StandsStill: false } && !InjectedBugs.Is(Mutant.OutputsBeforeEndOfTurn)) return;
+        if (replica is { HasOpenTurn: true, StandsStill: false }) return;
         Collect(_ofReplica, held: !replica.StandsStill);
         // Who acts for a bucket changes with the clocks too: whoever runs a task tells the one who acts.
         if (replica.Placement is { } placement && !ReferenceEquals(placement, _told)) Tell(now, placement);
@@ -329,7 +327,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         {
             var output = joined[at];
             if (NeverWaits(output)) continue;
-            if (held && !InjectedBugs.Is(Mutant.OutputsBeforeDurable) && !(output is SendToPeer { Message: GossipCells } && InjectedBugs.Is(Mutant.GossipBeforeDurable))) _held.Hold(_appended, output);
+            if (held) _held.Hold(_appended, output);
             else Give(output);
         }
 

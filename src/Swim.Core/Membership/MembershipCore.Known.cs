@@ -25,7 +25,7 @@ public sealed partial class MembershipCore
     // A member that has left does not say so again. In a small cluster, nobody else may be there to tell this node after a crash.
     private void SaveDepartures(Outbox outbox)
     {
-        if (!IsReady || _roster.Live.Count >= _options.FarewellPeers || InjectedBugs.Is(Mutant.DepartureIsSavedLate)) return;
+        if (!IsReady || _roster.Live.Count >= _options.FarewellPeers) return;
         var departures = Members.Members.Values.Count(static member => member.State == MemberState.Left);
         if (departures > _savedDepartures) outbox.Add(new PersistKnown(Members));
         _savedDepartures = departures;
@@ -36,7 +36,7 @@ public sealed partial class MembershipCore
     private void SaveArrivals(Outbox outbox)
     {
         var isLarge = Math.Min(_savedMembers.Count, _roster.Live.Count) >= SavedAtOnceMax;
-        if (!IsReady || isLarge || InjectedBugs.Is(Mutant.FirstPeerIsSavedLate)) return;
+        if (!IsReady || isLarge) return;
         var members = Members.Members.Values.Where(static one => one.State != MemberState.Left).Select(static one => one.Id).ToHashSet();
         if (members.Count > 1 && !members.IsSubsetOf(_savedMembers)) outbox.Add(new PersistKnown(Members));
         _savedMembers = members;

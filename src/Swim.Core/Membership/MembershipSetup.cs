@@ -55,7 +55,7 @@ public sealed record MembershipSetup
     /// had accepted alone, so it has to join first. An ephemeral node may have left with the last copy of its data, and does not wait.
     /// </summary>
     internal bool HasLeft => Known.Any(member => member.Id == Id && member is { State: MemberState.Left, Meta.IsEphemeral: false })
-        && Known.Any(static member => member.State != MemberState.Left) && !InjectedBugs.Is(Mutant.LeftNodeServesAlone);
+        && Known.Any(static member => member.State != MemberState.Left);
 
     /// <summary>Seals the packets it sends and opens those it gets; null: they go in plain, and sealed ones are dropped.</summary>
     public IPacketSeal? Seal { get; init; }

@@ -55,13 +55,13 @@ public sealed class Placement
     /// How many owners make level K: min(2, members), down or not. A node that takes all others for dead does not promise with its one disk what two were
     /// asked for.
     /// </summary>
-    public int AcksForK => InjectedBugs.Is(Mutant.AloneCountsForTwo) ? Math.Min(2, LiveMembers) : Math.Clamp(Map.Members.Length, 1, 2);
+    public int AcksForK => Math.Clamp(Map.Members.Length, 1, 2);
 
     /// <summary>Who has a place on the ring by <paramref name="members"/>, ascending, and which of them is the centre.</summary>
     public static RingMember[] RingOf(NodeId self, MembersSnapshot members)
     {
         var ring = members.Members.Values
-            .Where(member => member.IsOnRing || (member.Id == self && !member.Meta.IsLeaving) || (InjectedBugs.Is(Mutant.RemovedKeepsPlace) && (self.Value & 2) == 0))
+            .Where(member => member.IsOnRing || (member.Id == self && !member.Meta.IsLeaving))
             .Select(static member => member.AsRingMember)
             .ToArray();
         if (CentreOf(members) is not { } centre) return ring;
@@ -148,7 +148,7 @@ public sealed class Placement
     {
         if (!_byId.TryGetValue(node, out var member)) return false;
         if (member.Epoch == epoch) return node != Self && !member.IsLive && member.Meta.IsDraining;
-        return _members.StoppedEpochs.Of(node).Contains(epoch) && !InjectedBugs.Is(Mutant.OrderlyStopCounts);
+        return _members.StoppedEpochs.Of(node).Contains(epoch);
     }
 
     /// <summary>True for a dead member at whose address another one runs now, as after a start with an empty directory.</summary>
@@ -232,7 +232,7 @@ public sealed class Placement
 
         bool Can(NodeId member) => CanRun(member) && Understands(member) && capabilities.All(_members.Members[member].Meta.Has);
 
-        bool Understands(NodeId member) => level == 0 || LevelOf(member) >= level || InjectedBugs.Is(Mutant.ExecutorLevelIgnored);
+        bool Understands(NodeId member) => level == 0 || LevelOf(member) >= level;
     }
 
     /// <summary>How far two members are apart. Those that name no zone, or no region, share one.</summary>

@@ -82,7 +82,7 @@ internal sealed class AttemptCommits(
 
     /// <summary>True where the attempt's undo depends on what its handler still does.</summary>
     public bool AwaitsHandler(AttemptEnded ended) => ended is { IsLate: false, Outcome.Kind: not AttemptOutcomeKind.Succeeded }
-        && TaskOf(ended.Attempt) is { HasUndoableAttempts: true, Need.IsForWorker: true } && !InjectedBugs.Is(Mutant.LateEffectCountsAsUndone);
+        && TaskOf(ended.Attempt) is { HasUndoableAttempts: true, Need.IsForWorker: true };
 
     /// <summary>The attempt was not begun, and so has had no effect.</summary>
     public void OnHandedBack(AttemptId attempt)
@@ -94,7 +94,7 @@ internal sealed class AttemptCommits(
 
     // The node that a worker has left gives its attempts up, while they run on at another.
     private static bool HasMovedOn(NodeId executor, AttemptId attempt, TaskStatus? status) =>
-        status?.Attempt == attempt.Attempt && status.Detail.Executor != executor && !InjectedBugs.Is(Mutant.FormerNodeBelieved);
+        status?.Attempt == attempt.Attempt && status.Detail.Executor != executor;
 
     // Another claim has taken its place: a higher attempt, or the same one under a later token.
     private static bool IsFenced(AttemptId attempt, TaskStatus? status) => status is not null && !status.State.IsTerminal()

@@ -31,9 +31,7 @@ internal sealed class Duties(
     public bool Commits(WorkflowId workflow) => call.Placement.Acts(Buckets.BucketOf(workflow.Place)) && IsComplete(Buckets.BucketOf(workflow.Place));
 
     /// <summary>True where nothing that others hold of the bucket is missing here.</summary>
-    public bool IsComplete(int bucket) =>
-        readiness.IsReady && (!initialSync.IsUnderWay(bucket) || InjectedBugs.Is(Mutant.NewOwnerPlansAtOnce)
-            || InjectedBugs.Is(Mutant.PlansBeforeExchange));
+    public bool IsComplete(int bucket) => readiness.IsReady && !initialSync.IsUnderWay(bucket);
 
     // A paused cluster carries out cancels, and reviews what has ended so that it can be sealed. It starts no task of those either.
     private static bool IsEnding(WorkflowCells? cells) =>

@@ -44,7 +44,7 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
     /// <summary>Notes that the workflow also stands for that call, so that cancels before the call spare it.</summary>
     public void NoteCall(WorkflowCells cells, CallId call)
     {
-        if (call <= cells.LatestCall || InjectedBugs.Is(Mutant.SkipIsNotNoted)) return;
+        if (call <= cells.LatestCall) return;
         writes.Write(new CellKey(cells.Id, CellKind.SkippedCall, default), CellPayloads.Write(call.Write));
     }
 
@@ -81,10 +81,8 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
     private void Settle(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)
     {
         var jobs = KeyedJobs.OpenOf(bucket, @namespace, keyPlace);
-        if (CancelMark.Find(bucket, keyPlace) is { } mark && !InjectedBugs.Is(Mutant.CancelOvertakesJob)) Cancel(jobs, mark, by: null);
+        if (CancelMark.Find(bucket, keyPlace) is { } mark) Cancel(jobs, mark, by: null);
         jobs.RemoveAll(static job => !IsActive(job));
-        if (newcomer is not null && jobs.Contains(newcomer) && InjectedBugs.Is(Mutant.LastArrivalKeepsKey))
-            jobs = [.. jobs.Where(job => job != newcomer), newcomer];
         for (var at = 0; at < jobs.Count - 1; at++)
         {
             var job = jobs[at];

@@ -37,7 +37,7 @@ internal sealed class LossRecord
     // each excused loss, so a task that keeps ending its process gets its trial in the end.
     private long PeriodMs => FirstPeriodMs << (2 * Math.Min(_excused, GrowthsMax));
 
-    private bool NeedsTrial => _inARow >= LossesBeforeTrial && TrialMs <= PeriodMs / 2 && !InjectedBugs.Is(Mutant.BystanderIsPoisoned);
+    private bool NeedsTrial => _inARow >= LossesBeforeTrial && TrialMs <= PeriodMs / 2;
 
     /// <summary>Reads the losses of one generation of a task.</summary>
     public static LossRecord Of(WorkflowCells cells, int task, int generation)
@@ -64,8 +64,7 @@ internal sealed class LossRecord
     {
         var lostMs = cell.Timestamp.PhysicalMs;
         // An older planner records no duration and holds no trials, so each of its losses counts.
-        var counts = _inARow < LossesBeforeTrial || end.RunMs is not { } runMs || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero
-            || InjectedBugs.Is(Mutant.BystanderIsPoisoned);
+        var counts = _inARow < LossesBeforeTrial || end.RunMs is not { } runMs || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
         HasFailedTrial = counts && _inARow >= LossesBeforeTrial;
         // An excused loss is the first of a new row, as it is for a task that has just caused it. So both need a trial at the same time.
         _inARow = counts ? _inARow + 1 : 1;

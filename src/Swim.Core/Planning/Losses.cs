@@ -39,9 +39,8 @@ internal static class Losses
 
     /// <summary>True where the task's next attempt may be preempted.</summary>
     public static bool MayBePreempted(WorkflowCells cells, TaskDefinition task, int generation) =>
-        (task.Scheduling.IsPreemptible || InjectedBugs.Is(Mutant.PreemptsAnybody))
-        && (cells.EndsOf(task.Index, generation).Count(static end => end.End is { Lost: true, Failure.Code: Preempted }) < PreemptionsMax
-            || InjectedBugs.Is(Mutant.PreemptsForEver));
+        task.Scheduling.IsPreemptible
+        && cells.EndsOf(task.Index, generation).Count(static end => end.End is { Lost: true, Failure.Code: Preempted }) < PreemptionsMax;
 
     /// <summary>Why the task is taken for the cause of its losses; null where it is not.</summary>
     public static string? WhyPoisoned(WorkflowCells cells, TaskDefinition task, int generation)

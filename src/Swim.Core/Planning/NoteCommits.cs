@@ -63,7 +63,6 @@ internal sealed class NoteCommits(ReplicaCall call, CellStore store, RunWriter w
             ? (LogPage.Of(newest), (int)newest.Key.Subkey.C)
             : (new LogPage(0, notes.Source, 0, []), 0);
         var expected = stored.Select(LogPage.Of).FirstOrDefault(one => one.Source == notes.Source)?.SourceNext ?? 0;
-        if (InjectedBugs.Is(Mutant.LogStoredAgain)) expected = 0;
         var left = new Queue<LogEntry>(notes.Entries.Where((_, index) => notes.First + index >= expected));
         for (var dropped = Math.Max(0, notes.First - expected); left.Count > 0; dropped = 0)
         {

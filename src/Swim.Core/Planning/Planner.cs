@@ -129,7 +129,7 @@ internal sealed class Planner
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
         // A workflow method may have begun on other owners, unless its rival is known to have.
-        if (run.Method is not null && _store.Find(holder)?.HasFirmEntry != true && !InjectedBugs.Is(Mutant.RivalsDecideApart)) return;
+        if (run.Method is not null && _store.Find(holder)?.HasFirmEntry != true) return;
         _call.Outbox.Notify(new KeyYielded(cells.Id, holder));
         _writes.WriteStop(cells, StopCause.Cancelled);
         Advance(cells);
@@ -422,7 +422,7 @@ internal sealed class Planner
             _ends.Cancel(cells, task.Index, status, why);
             Claims.Forget(cells.Id, task.Index);
         }
-        else if (!claim.StopSent && !InjectedBugs.Is(Mutant.StopForgotten))
+        else if (!claim.StopSent)
         {
             (claim.StopSent, claim.Cancellation, claim.SentTicks) = (true, why, _call.Now.Ticks);
             _call.Send(claim.Executor, new StopAttempt(attempt));

@@ -56,7 +56,7 @@ internal sealed class ReplacedResults(ReplicaCall call, CellStore store, RunWrit
         if (fails && status.State == TaskState.Failed) return;
         Stop(cells, task, status);
         var stamp = writes.Tick();
-        var generation = status.Generation + (InjectedBugs.Is(Mutant.RerunSameGeneration) ? 0 : 1);
+        var generation = status.Generation + 1;
         var next = fails
             ? new TaskStatus(generation, TaskState.Failed, status.Attempt, stamp, call.Self, TaskStatusDetail.Empty with { Executor = status.Detail.Executor, Failure = new TaskFailure(StaleInputs.Code, Message(cells, run, task), false) })
             : new TaskStatus(generation, TaskState.Pending, 0, stamp, call.Self, TaskStatusDetail.Empty);

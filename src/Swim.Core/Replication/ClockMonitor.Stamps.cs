@@ -1,6 +1,5 @@
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication;
 
@@ -25,7 +24,7 @@ internal sealed partial class ClockMonitor
     {
         var was = (IsAhead: StampsAheadMs > 0, AreRefused: AreStampsRefused);
         StampsAheadMs = OffByMs == 0 && MeasureStamps() is > HybridLogicalClock.HoldAheadMs and var aheadMs ? aheadMs : 0;
-        AreStampsRefused = StampsAheadMs > 0 && call.Placement.LivePeers.Any() && !InjectedBugs.Is(Mutant.StampsAheadAreReady);
+        AreStampsRefused = StampsAheadMs > 0 && call.Placement.LivePeers.Any();
         if (was == (StampsAheadMs > 0, AreStampsRefused)) return;
         if (OffByMs == 0) call.Outbox.Notify(new StampsAreAhead(StampsAheadMs, AreStampsRefused));
         if (was.AreRefused == AreStampsRefused) return;

@@ -83,8 +83,7 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
     /// <summary>A peer asks for the time.</summary>
     public void OnAsk(NodeId from, ClockAsk ask)
     {
-        var stepMs = InjectedBugs.Is(Mutant.StepIsNotTold) ? 0 : StepMs;
-        call.Send(from, new ClockTell(ask.AskedTicks, call.Now.WallMs, IsJudged && OffByMs == 0) { StepMs = stepMs });
+        call.Send(from, new ClockTell(ask.AskedTicks, call.Now.WallMs, IsJudged && OffByMs == 0) { StepMs = StepMs });
     }
 
     /// <summary>A peer told the time; true when that changed what <see cref="AcceptsWrites"/> or <see cref="Off"/> says.</summary>
@@ -172,7 +171,7 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         if (believed.Count == 0) believed = [0];
         var ahead = -believed[(believed.Count - 1) / 2];
         var was = OffByMs;
-        OffByMs = Math.Abs(ahead) > OffMs && !InjectedBugs.Is(Mutant.ClockOffIgnored) ? ahead : 0;
+        OffByMs = Math.Abs(ahead) > OffMs ? ahead : 0;
         if (OffByMs == 0 || StepMs == 0) _unjudgedJumpMs = 0;
         _wasRight |= OffByMs == 0;
         JudgeStamps();

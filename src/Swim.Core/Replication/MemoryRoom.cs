@@ -85,8 +85,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
     private Refused? WhyShortForNew(int bucket, long bytes)
     {
-        if (Find(bucket, static owner => owner.IsDiskShort) is var (shortOfDisk, _))
-            return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : DiskShort(shortOfDisk);
+        if (Find(bucket, static owner => owner.IsDiskShort) is var (shortOfDisk, _)) return DiskShort(shortOfDisk);
         if (Find(bucket, Refuses) is { } full) return Refusal(full);
         return Find(bucket, static owner => owner.IsMakingRoom) is var (busy, _) ? Busy(busy) : null;
 

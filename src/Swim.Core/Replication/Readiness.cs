@@ -28,7 +28,7 @@ internal sealed class Readiness(ReplicaCall call)
     /// <summary>True when it may plan and write.</summary>
     public bool IsReady => HasExchangedAll && Clock.AcceptsWrites;
 
-    private bool HasExchangedAll => _started && (_awaited.Count == 0 || InjectedBugs.Is(Mutant.PlansBeforeExchange));
+    private bool HasExchangedAll => _started && _awaited.Count == 0;
 
     /// <summary>True when it may not write, since its clock is off or its stamps are refused.</summary>
     public bool IsClockOff => Clock.OffByMs != 0 || Clock.AreStampsRefused;

@@ -160,7 +160,7 @@ internal sealed class Replicator
     {
         var peers = _call.Placement.LivePeers.ToList();
         foreach (var peer in peers) Repairer.OpenAnew(peer);
-        Readiness.Await(peers, InjectedBugs.Is(Mutant.SlowMemberNotAwaited) ? default : away);
+        Readiness.Await(peers, away);
     }
 
     /// <summary>Takes a message of replication, and passes over any other.</summary>
@@ -333,7 +333,7 @@ internal sealed class Replicator
     private void BecomeReady()
     {
         Clock.EndWait();
-        if ((Readiness.Begin() && !InjectedBugs.Is(Mutant.RollbackUnseen)) || _writer.IsGivenUp) _writer.Renew();
+        if (Readiness.Begin() || _writer.IsGivenUp) _writer.Renew();
         _listener.OnReady();
         _listener.OnDutiesChanged();
     }

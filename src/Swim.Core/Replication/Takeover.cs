@@ -21,7 +21,7 @@ internal sealed class Takeover(ReplicaCall call)
     {
         var now = call.Placement;
         var owners = new SortedSet<NodeId>();
-        if (!previous.LivePeers.Any(now.IsDown) || InjectedBugs.Is(Mutant.NewPlannerSkipsRepair)) return owners;
+        if (!previous.LivePeers.Any(now.IsDown)) return owners;
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
             if (!now.Plans(bucket) || previous.ActingOwners(bucket) is not [var planner, .. var others] || !now.IsDown(planner)) continue;

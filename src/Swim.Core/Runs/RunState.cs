@@ -211,7 +211,7 @@ public sealed class RunState
 
     /// <summary>True where the task is to end with its workflow. A workflow method is told instead, and ends by itself.</summary>
     internal bool Stops(TaskDefinition task) =>
-        Phase >= WorkflowPhase.Cancelling && !task.IsReplayed && (task.Flow.Section == Section.Tasks || InjectedBugs.Is(Mutant.CancelEndsFinally));
+        Phase >= WorkflowPhase.Cancelling && !task.IsReplayed && task.Flow.Section == Section.Tasks;
 
     /// <summary>The task whose failure came first, outside the handlers; null for none.</summary>
     internal int? FirstFailed() => Rules.Main.Failed == 0 ? null : _firstFailed ??= FirstFailed(isHandler: false);
@@ -224,7 +224,7 @@ public sealed class RunState
     {
         var hash = task.Flow.Section == Section.Tasks ? 0 : (ulong)(FirstFailed() + 1 ?? 0);
         foreach (var input in task.Inputs) hash = StableHash.Of(StaleInputs.Now(_cells, this, input).Hash, hash);
-        return new Subkey((ulong)task.Index, InjectedBugs.Is(Mutant.ConditionsStayFalse) ? 0 : hash);
+        return new Subkey((ulong)task.Index, hash);
     }
 
     /// <summary>A cell under that key was put or taken out.</summary>

@@ -47,7 +47,6 @@ internal static class StaleInputs
     /// <summary>True when another result than that one stands now, or none.</summary>
     public static bool IsStale(WorkflowCells cells, RunState run, TaskInput input)
     {
-        if (InjectedBugs.Is(Mutant.StaleInputsUnseen)) return false;
         if (input.Task >= run.Definition.Tasks.Count || !run[input.Task].IsTerminal()) return false;
         if (input.Dot == default) return (ulong)run[input.Task] != input.Hash;
         return cells.WinnerOf(input.Task) is not { } winner || (winner.Dot != input.Dot && RunPayloads.Result(winner).Hash != input.Hash);

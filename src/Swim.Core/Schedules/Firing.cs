@@ -42,7 +42,7 @@ internal sealed class Firing(
 
     public void Begin()
     {
-        if (_overlap != OverlapPolicy.Allow && !InjectedBugs.Is(Mutant.OverlapIgnored))
+        if (_overlap != OverlapPolicy.Allow)
         {
             // A backfill may have run this very tick, which does not overlap with itself.
             var own = WorkflowId.PlaceOf(_namespace, Timetables.KeyOf(schedule.Stored.Name, _tick));
@@ -92,8 +92,7 @@ internal sealed class Firing(
     private bool MayFollowUp(WorkflowId run, WorkflowId holder) => holder.Place == run.Place && (_holders ??= []).Add(holder);
 
     // Only workflows that have ended are in history files.
-    private static bool IsUnreadable(Reply reply) =>
-        reply is Refused { Code: "HISTORY_UNREADABLE" } && !InjectedBugs.Is(Mutant.UnreadableRunHoldsSchedule);
+    private static bool IsUnreadable(Reply reply) => reply is Refused { Code: "HISTORY_UNREADABLE" };
 
     private bool IsTriggered(WorkflowId run) => _triggered.Exists(one => one.Place == run.Place);
 
@@ -138,7 +137,6 @@ internal sealed class Firing(
     private void OnCancelled(WorkflowId run)
     {
         _cancelled ??= run;
-        if (InjectedBugs.Is(Mutant.RunsAreCancelledSingly)) _earlier.Clear();
         LookAtNext();
     }
 
@@ -153,7 +151,6 @@ internal sealed class Firing(
     {
         if (schedule.Submission(_tick) is not { } submit) done("Its document has not arrived on this node yet.");
         else ask(submit, OnSubmitted);
-        if (InjectedBugs.Is(Mutant.TickNotedFirst)) Write(schedule.After(due, _last));
     }
 
     // The key is taken where an earlier version of the schedule ran this tick.

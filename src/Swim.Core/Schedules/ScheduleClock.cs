@@ -49,7 +49,6 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     /// <summary>This node may plan other buckets than before.</summary>
     public void LookAgain()
     {
-        if (InjectedBugs.Is(Mutant.ScheduleStaysWithOwner)) return;
         foreach (var id in _ofOthers.Where(id => !IsOfOthers(id)).ToList()) Note(id);
     }
 
@@ -107,7 +106,7 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = call.Now.WallMs;
         new Firing(call, store, writes, ask, schedule, due, OnDone) { IsServed = IsServed, MayWrite = MayWrite }.Begin();
 
-        bool MayWrite() => duties.IsComplete(schedule.Cells.Bucket) || InjectedBugs.Is(Mutant.TickIsNotedBeforeExchange);
+        bool MayWrite() => duties.IsComplete(schedule.Cells.Bucket);
 
         void OnDone(string? problem)
         {

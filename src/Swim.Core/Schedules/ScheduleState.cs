@@ -76,7 +76,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     /// <summary>A backfill goes on while no regular tick is due, also during a pause.</summary>
     public DueTick? Next()
     {
-        var (regular, past) = (IsPaused && !InjectedBugs.Is(Mutant.PausedScheduleFires) ? null : NextRegular(), Backfill);
+        var (regular, past) = (IsPaused ? null : NextRegular(), Backfill);
         if (past == default) return regular;
         return regular?.AtMs <= NowMs
             ? regular.Value with { IsInLine = true }
@@ -126,7 +126,6 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     {
         if (cells.BytesOf(stored.Definition) is not { } definition || cells.BytesOf(stored.Input) is not { } input) return null;
         var (@namespace, key) = (cells.Submission!.Namespace, Timetables.KeyOf(stored.Name, tick));
-        if (InjectedBugs.Is(Mutant.TickKeyOfNode)) key = Timetables.KeyOf($"{stored.Name}/{call.Self}", tick);
         var id = WorkflowId.FromKey(@namespace, key, definition.Span, input.Span);
         return new SubmitCommand(id, @namespace, key, definition, input, AckLevel.K)
         {
@@ -136,8 +135,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
         };
     }
 
-    private static long FutureMs(ReplicaCall call) =>
-        InjectedBugs.Is(Mutant.ScheduleWaitsForFutureTick) ? long.MaxValue : call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
+    private static long FutureMs(ReplicaCall call) => call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
     // Only a wrong clock puts a tick or a resume into the future. The schedule then goes on with the ticks that are not missed.
     private long Past(long ms) => ms > FutureMs(call) ? NowMs - stored.Timing.JitterMs - LateMs : ms;
@@ -165,7 +163,6 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     private long? FirstInWindow(long afterMs)
     {
-        if (InjectedBugs.Is(Mutant.CatchUpWithoutWindow)) return Ticks?.Next(afterMs);
         var (timing, graceMs) = (stored.Timing, (long)call.Settings.Forgetting.Grace.TotalMilliseconds);
         var windowMs = timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(LateMs, timing.WindowMs));
         var tick = Ticks?.Next(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));

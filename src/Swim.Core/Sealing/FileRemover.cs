@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
 
@@ -23,7 +22,6 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
     {
         var history = store.History;
         if (history.All.Count == 0) return;
-        if (InjectedBugs.Is(Mutant.FileDeletedBeforeCheckpoint)) history.Unnamed.AddRange(history.All.Where(static file => file.IsDead));
         if (history.Unnamed.Count > 0) DeleteUnnamed();
         if (call.Now.Ticks < _lookTicks) return;
         _lookTicks = call.Now.After(AskPeriod);

@@ -16,7 +16,7 @@ internal sealed class IndexRebuild(CellStore store, HistoryDisk disk)
     /// <summary>Gives how many workflows have come back.</summary>
     public long Run()
     {
-        if (store.History.All.Count == 0 || InjectedBugs.Is(Mutant.LostIndexLosesHistory)) return 0;
+        if (store.History.All.Count == 0) return 0;
         var lost = new BucketSet();
         foreach (var bucket in store.OpenUnindexed().Where(static bucket => bucket.Number != Buckets.System)) lost.Add(bucket.Number);
         return store.History.All.Reverse().SelectMany(file => PacksIn(file, lost))

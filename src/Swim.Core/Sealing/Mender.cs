@@ -79,7 +79,7 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
         bucket.LosePacks(counted.Unreadable, counted.Sums);
         LostCount += counted.Unreadable.Count;
         call.Outbox.Notify(lost);
-        if (!InjectedBugs.Is(Mutant.LostPacksStaySeen)) replicator.CopyAgain(bucket);
+        replicator.CopyAgain(bucket);
     }
 }
 

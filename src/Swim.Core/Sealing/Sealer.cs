@@ -55,7 +55,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
     private bool IsShort => HeldBytes >= Shares.ShortAt;
 
-    private bool AvoidsFiles => store.History.All.Count == 0 && (_options.AvoidsFiles(Shares) || InjectedBugs.Is(Mutant.FullNodeSealsNothing));
+    private bool AvoidsFiles => store.History.All.Count == 0 && _options.AvoidsFiles(Shares);
 
     // Less is not worth a file. The fuller the node is, the less is enough.
     private long LeastBytes
@@ -215,7 +215,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     private long IndexBucket(IGrouping<Bucket, PackedFamily> packed, HistoryFile file)
     {
         var (bucket, families, before) = (packed.Key, FamiliesOf(packed.Key), HeldBytes - store.History.ReadBytes);
-        foreach (var one in packed.Where(one => IsUnchanged(one.Mark, families) || InjectedBugs.Is(Mutant.ChangedFamilyIsIndexed)))
+        foreach (var one in packed.Where(one => IsUnchanged(one.Mark, families)))
             bucket.Seal(new PackAddress(bucket.Number, file, one.Ordinal), one.Outline, one.Mark.Version);
         return before - (HeldBytes - store.History.ReadBytes);
     }

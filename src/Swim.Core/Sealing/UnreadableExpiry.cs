@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Collection;
 
@@ -62,7 +61,7 @@ internal sealed class UnreadableExpiry(ReplicaCall call, CellStore store, Replic
         var unreadable = found.Counted.Unreadable;
         if (unreadable.Count == 0) Clear(bucket.Number);
         else if (unreadable.Any(bucket.IsLoaded)) bucket.Thaw(unreadable.Contains);
-        else if (found.ExpiryMs < Horizon.Value.PhysicalMs && !InjectedBugs.Is(Mutant.UnreadableNeverExpires)) Drop(bucket, found.Counted);
+        else if (found.ExpiryMs < Horizon.Value.PhysicalMs) Drop(bucket, found.Counted);
         else Keep(bucket, found);
     }
 

@@ -123,7 +123,7 @@ public sealed class CellLog : IDisposable
         Guarded(() =>
         {
             _segment.File.Write(_segment.End, _pending.AsSpan(0, _pendingLength));
-            if (!InjectedBugs.Is(Mutant.FlushWithoutSync)) _segment.File.SyncData();
+            _segment.File.SyncData();
         });
         _segment = _segment with { End = _segment.End + _pendingLength };
         _pendingLength = 0;

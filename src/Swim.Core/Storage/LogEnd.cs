@@ -37,16 +37,14 @@ internal sealed record LogEnd(NodeId Owner, long First, long Bytes, long Through
     public static LogEnd? TryRead(IDisk disk, NodeId? owner) => TryRead(disk) is { } end && end.Owner == owner ? end : null;
 
     /// <summary>True if the newest file that is there, whose first record is <paramref name="first"/>, is not the newest one.</summary>
-    public bool IsMissingAfter(long first) => first < First && !InjectedBugs.Is(Mutant.MissingLogPasses);
+    public bool IsMissingAfter(long first) => first < First;
 
     /// <summary>True if the newest file that is there is shorter than it was made.</summary>
-    public bool IsCut(long first, long bytes) => first == First && bytes < Bytes && !InjectedBugs.Is(Mutant.CutLogPasses);
+    public bool IsCut(long first, long bytes) => first == First && bytes < Bytes;
 
     /// <summary>Makes it durable. On a full disk the former one stays, which is still true.</summary>
     public void Write(IDisk disk)
     {
-        // Writing it would sync the directory.
-        if (InjectedBugs.Is(Mutant.NoDirectorySync)) return;
         Span<byte> bytes = stackalloc byte[Size];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, Owner.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[8..], First);

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
 
@@ -36,7 +35,7 @@ public static class QuarantinedLog
         var prefix = PrefixOf(since);
         foreach (var name in names.Where(name => !IsOwn(name) && !name.StartsWith(Prefix, StringComparison.Ordinal) && !keep.Any(kept => name == kept || name == AtomicFile.TemporaryOf(kept))))
         {
-            if (!InjectedBugs.Is(Mutant.RemovedKeepsState)) disk.Rename(name, prefix + name);
+            disk.Rename(name, prefix + name);
         }
 
         disk.SyncDirectory();

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
 
@@ -61,7 +60,7 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
     {
         var name = NameOf(header.FirstPosition);
         disk.Rename(NextName, name);
-        if (!InjectedBugs.Is(Mutant.NoDirectorySync)) disk.SyncDirectory();
+        disk.SyncDirectory();
         // Opened anew, so that its errors name it as the operator finds it.
         return new Segment(disk.Open(name), header.FirstPosition, seed, SegmentHeader.Size);
     }

@@ -115,7 +115,6 @@ internal sealed class DiskLog
         }
 
         SetFull(false);
-        if (InjectedBugs.Is(Mutant.AckBeforeSync)) Tell(_log.Position);
         _world.Timeline.After(SyncTime(), new SimEvent(EventKind.Synced, _setup.Index, _life, default, EndSync));
     }
 

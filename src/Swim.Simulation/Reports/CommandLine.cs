@@ -1,8 +1,6 @@
 using System.Globalization;
-using Swim.Core.Primitives;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Methods;
-using Swim.Simulation.Mutants;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Shrinking;
 
@@ -18,7 +16,6 @@ public sealed record CommandLine
         usage: sim.sh [--scenario NAME,...] [--nodes N] [--seed S | --seeds A-B] [--json] [--trace]
                sim.sh --shrink --scenario NAME --nodes N --seed S [--json]
                sim.sh --minutes M --scenario NAME [--nodes N] [--seed FIRST]
-               sim.sh --mutants | --mutant NAME [--hunt [--seeds A-B]] [--json]
           --scenario  one or more of those below (default {Scenario.Default})
           --nodes     how many nodes, 1 to 1000 (default 30; in everything and methods 1, 2, 3 or 5, by the seed)
           --seed      one run (default 1)
@@ -27,9 +24,6 @@ public sealed record CommandLine
           --shrink    makes a failing run smaller and prints the command of the smallest
           --minutes   tries new seeds for so long, and shrinks the first run that fails
           --trace     every event and notice of one run on standard error
-          --mutants   replays the stored seed of each planted bug: its checker must see it
-          --mutant    the same with one of them, and what was broken; may be repeated
-          --hunt      where a stored seed no longer shows its bug, finds another (default 1-{MutantHunt.RunsMax}) and stores that
         what a smaller run is told by:
           --without         the features that are left out of everything: Keys,History
           --keep-faults     the numbers of the faults that are kept: 3,7 or none
@@ -37,7 +31,6 @@ public sealed record CommandLine
           --plan-nodes      for how many nodes the plan is drawn, of which there are only the first
           --heal-at         an earlier end of the faults, in seconds
           --shake           other chances of the network and the nodes, by number
-          --plant           a bug in the runs of a scenario
         scenarios:
         {string.Join('\n', Scenario.All.Select(static scenario => $"  {scenario.Name,-17} {scenario.Summary}"))}
         """;
@@ -63,16 +56,10 @@ public sealed record CommandLine
     /// <summary>True: every event on standard error.</summary>
     public bool Trace { get; init; }
 
-    /// <summary>The bugs to plant, or none for runs of a scenario.</summary>
-    internal IReadOnlyList<Mutant> Mutants { get; init; } = [];
-
-    /// <summary>True: stored seeds that no longer show their bugs are replaced.</summary>
-    public bool Hunts { get; init; }
-
     /// <summary>True: the run is made smaller.</summary>
     public bool Shrinks { get; init; }
 
-    /// <summary>What is left out of the plan, and the bug that is planted.</summary>
+    /// <summary>What is left out of the plan.</summary>
     private RunSpec Cut { get; init; } = new(Scenario.Find(Scenario.Default)!, 0, 0);
 
     /// <summary>For how long to try new seeds; null where the seeds are given.</summary>
@@ -98,7 +85,13 @@ public sealed record CommandLine
         for (var i = 0; i < arguments.Count; i++)
         {
             var name = arguments[i];
-            var isFlag = name is "--json" or "--trace" or "--mutants" or "--hunt" or "--shrink";
+            if (name is "--mutants" or "--mutant" or "--hunt" or "--plant")
+            {
+                fault = $"Planted bugs are patch files. Instead of {name}, run scripts/planted-bugs.sh.";
+                return null;
+            }
+
+            var isFlag = name is "--json" or "--trace" or "--shrink";
             if (!isFlag && i + 1 == arguments.Count)
             {
                 fault = $"{name} needs a value.";
@@ -114,16 +107,13 @@ public sealed record CommandLine
             line = read;
         }
 
-        if (line.Hunts && !line.HasSeeds) line = line with { Last = MutantHunt.RunsMax };
         var isOneRun = line.First == line.Last && line.Scenarios.Count == 1;
         if (line.Trace && !isOneRun) fault = "--trace is for one scenario and one seed.";
         if (line.Shrinks && !isOneRun) fault = "--shrink is for one scenario and one seed.";
-        if (line.HuntTime is not null && (!isOneRun || line.Trace || line.Mutants.Count > 0))
-            fault = "--minutes is for one scenario, without --seeds, --trace and --mutants. --seed gives its first seed.";
+        if (line.HuntTime is not null && (!isOneRun || line.Trace))
+            fault = "--minutes is for one scenario, without --seeds and --trace. --seed gives its first seed.";
         if (line.Cut.Without.Count > 0 && line.Scenarios.Any(static one => one != EverythingScenario.Scenario))
             fault = "--without is for the scenario everything.";
-        if (line.Hunts && line.Mutants.Count == 0) fault = "--hunt needs --mutants or --mutant.";
-        if (line.Mutants.Count > 0 && line.HasSeeds && !line.Hunts) fault = "A planted bug has its stored seed; others are for --hunt.";
         return fault.Length == 0 ? line : null;
     }
 
@@ -131,7 +121,6 @@ public sealed record CommandLine
     {
         "--json" => this with { Json = true },
         "--trace" => this with { Trace = true },
-        "--hunt" => this with { Hunts = true },
         "--shrink" => this with { Shrinks = true },
         "--keep-faults" => TryNumbers(value) is { } faults ? this with { Cut = Cut with { KeptFaults = faults } } : null,
         "--keep-workflows" => TryNumbers(value) is { } workflows ? this with { Cut = Cut with { KeptWorkflows = workflows } } : null,
@@ -140,12 +129,9 @@ public sealed record CommandLine
         "--minutes" => TrySeconds(value) is { Ticks: > 0 } time ? this with { HuntTime = time * 60 } : null,
         "--without" => TryFeatures(value) is { } features ? this with { Cut = Cut with { Without = features } } : null,
         "--shake" => TryNumber(value, out var shake) && shake <= int.MaxValue ? this with { Cut = Cut with { Shake = (int)shake } } : null,
-        "--plant" => MutantHunt.Find(value) is { } bug ? this with { Cut = Cut with { Bug = bug } } : null,
         "--scenario" => WithScenarios(value.Split(',')),
         "--nodes" =>
             TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Nodes = (int)nodes, HasNodes = true } : null,
-        "--mutants" => this with { Mutants = MutantHunt.All },
-        "--mutant" => MutantHunt.Find(value) is { } mutant ? this with { Mutants = [.. Mutants, mutant] } : null,
         "--seed" => TryNumber(value, out var seed) ? this with { First = seed, Last = seed, HasSeeds = true } : null,
         "--seeds" => WithSeeds(value.Split('-')),
         _ => null,

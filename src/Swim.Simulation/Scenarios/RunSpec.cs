@@ -31,19 +31,12 @@ public sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
     /// <summary>The features that are left out of <c>everything</c>.</summary>
     internal IReadOnlyList<Feature> Without { get; init; } = [];
 
-    /// <summary>The bug that is planted.</summary>
-    internal Mutant Bug { get; init; }
-
-    /// <summary>The name of a promise. If it breaks, the run does not go on to the heal. Null: none.</summary>
-    internal string? StopsAt { get; init; }
-
     /// <summary>The command that does this run.</summary>
     public string Command
     {
         get
         {
             var words = new List<string> { string.Create(CultureInfo.InvariantCulture, $"./scripts/sim.sh --scenario {Scenario.Name} --nodes {Nodes} --seed {Seed}") };
-            if (Bug != Mutant.None) words.Add($"--plant {Bug}");
             if (Without.Count > 0) words.Add($"--without {string.Join(',', Without)}");
             if (PlanNodes is { } planned && planned != Nodes) words.Add(string.Create(CultureInfo.InvariantCulture, $"--plan-nodes {planned}"));
             if (KeptFaults is { } faults) words.Add($"--keep-faults {Numbers(faults)}");

@@ -16,10 +16,7 @@ public static class ScenarioRunner
     public static RunResult Run(Scenario scenario, int nodes, ulong seed, Action<Simulator>? prepare = null) => Run(new RunSpec(scenario, nodes, seed), prepare);
 
     /// <summary>Does the run; <paramref name="prepare"/> may look on.</summary>
-    public static RunResult Run(RunSpec spec, Action<Simulator>? prepare = null) =>
-        spec.Bug == Mutant.None ? RunAsIs(spec, prepare) : InjectedBugs.Run(spec.Bug, () => RunAsIs(spec, prepare));
-
-    private static RunResult RunAsIs(RunSpec spec, Action<Simulator>? prepare)
+    public static RunResult Run(RunSpec spec, Action<Simulator>? prepare = null)
     {
         var plan = spec.Plan(new Prng(StableHash.Of("plan", spec.Seed)));
         var spares = plan.Spares;
@@ -51,7 +48,7 @@ public static class ScenarioRunner
         string? broken = null;
         try
         {
-            Start(cluster, plan, [.. checkers.Where(checker => checker.Name == spec.StopsAt)]);
+            Start(cluster, plan);
             cluster.RunUntil(() => IsBroken(cluster, checkers) || HoldsAll(cluster, checkers), plan.Within);
             // What comes to hold may for a moment cease to: a suspicion is no broken promise, one that never ends is. Where a run was
             // cut short, since what must hold at every moment did not, nothing is said of what had no time to come to hold.
@@ -70,7 +67,7 @@ public static class ScenarioRunner
         return RunResult.Of(spec, cluster, plan, work, [.. checks, KeyValuePair.Create("NoInvariantBroken", broken)]);
     }
 
-    private static void Start(Simulator cluster, ScenarioPlan plan, IReadOnlyList<IChecker> stopping)
+    private static void Start(Simulator cluster, ScenarioPlan plan)
     {
         plan.Faults.Arm(cluster);
         for (var index = 0; index < plan.Workers; index++) cluster.Workers.Add(new SimWorker(cluster, index));
@@ -82,7 +79,7 @@ public static class ScenarioRunner
 
         foreach (var node in cluster.Service.Skip(plan.SeedsMissing).SkipLast(plan.Joining))
             cluster.StartNode(node.Index, starts.Between(TimeSpan.Zero, plan.StartWithin));
-        cluster.RunUntil(() => IsBroken(cluster, stopping), plan.HealAt > plan.StartWithin ? plan.HealAt : plan.StartWithin);
+        cluster.RunFor(plan.HealAt > plan.StartWithin ? plan.HealAt : plan.StartWithin);
         if (!plan.HealsNothing) cluster.Heal();
     }
 

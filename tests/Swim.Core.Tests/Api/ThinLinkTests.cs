@@ -21,14 +21,6 @@ public sealed class ThinLinkTests
         Assert.Equal(2, copies);
     }
 
-    [Fact]
-    public void With_the_time_of_a_small_one_it_is_sent_to_every_owner_and_then_refused()
-    {
-        var (reply, copies) = InjectedBugs.Run(Mutant.LargeSubmissionTimesOut, Submit);
-        Assert.Equal("NO_REPLICA_REACHABLE", Assert.IsType<Refused>(reply).Code);
-        Assert.True(copies >= 3);
-    }
-
     private static (Reply? Reply, int Copies) Submit()
     {
         var cluster = new KernelCluster(4);

@@ -21,10 +21,6 @@ public sealed class OrderlyStopTests
     }
 
     [Fact]
-    public void With_the_planted_bug_the_deployments_poison_it() =>
-        Assert.Equal("POISONED", InjectedBugs.Run(Mutant.OrderlyStopCounts, () => AfterDeployments()).Failure!.Code);
-
-    [Fact]
     public void A_task_that_may_run_at_most_once_is_not_repeated()
     {
         var task = AfterDeployments(",\"at_most_once\":true");
@@ -43,7 +39,6 @@ public sealed class OrderlyStopTests
         var placement = Placement.Build(7, 3, Self, table.Snapshot(), null);
 
         Assert.Equal([false, wasDraining, false], new ulong[] { 3, 4, 5 }.Select(epoch => placement.WasStopped(Other, epoch)));
-        Assert.False(InjectedBugs.Run(Mutant.OrderlyStopCounts, () => placement.WasStopped(Other, 4)));
     }
 
     [Theory]

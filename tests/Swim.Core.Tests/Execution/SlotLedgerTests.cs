@@ -53,10 +53,6 @@ public sealed class SlotLedgerTests
     }
 
     [Fact]
-    public void The_planted_bug_is_caught() => InjectedBugs.Run(Mutant.TakenSlotStaysPromised,
-        () => Assert.ThrowsAny<Xunit.Sdk.XunitException>(A_promise_is_withdrawn_when_a_task_with_a_lost_credit_takes_its_slot));
-
-    [Fact]
     public void Who_keeps_what_it_was_asked_for_is_asked_again_by_the_timer_only()
     {
         Say(A, demand: 0, reserve: 4);

@@ -64,11 +64,6 @@ public sealed class LookupAfterPartitionTests
         Assert.Equal("NOT_FOUND", Assert.IsType<Refused>(cluster.AnswerTo(cancel)).Code);
     }
 
-    [Fact]
-    public void The_planted_bug_is_caught() => Assert.All(
-        (Action[])[() => Every_node_finds_what_only_one_owner_has(2), A_former_stand_in_does_not_deny_what_it_has_yet_to_hand_over],
-        static test => InjectedBugs.Run(Mutant.LastOwnerIsNotAsked, () => Assert.ThrowsAny<Xunit.Sdk.XunitException>(test)));
-
     private static void AcceptAlone(KernelCluster cluster, int node)
     {
         cluster.Cut(node);

@@ -165,16 +165,6 @@ public sealed class SurvivorTests
         Assert.Null(ReportOf(cluster, 1));
     }
 
-    [Fact]
-    public void The_planted_bugs_are_caught()
-    {
-        Catch(Mutant.DownMemberIsAwaited, () => The_survivor_of_two_answers_at_once_and_says_that_it_has_one_copy(true));
-        Catch(Mutant.PairAnswersUnrepaired, After_a_start_alone_a_key_that_the_other_may_have_fails_at_once);
-        Catch(Mutant.CutOffMemberCountsAsStopped, An_ID_is_not_denied_while_the_other_may_only_be_cut_off);
-
-        static void Catch(Mutant bug, Action test) => InjectedBugs.Run(bug, () => Assert.ThrowsAny<Xunit.Sdk.XunitException>(test));
-    }
-
     private static KernelCluster Started(int nodes, int absent = 0)
     {
         var cluster = new KernelCluster(nodes, absent: absent);

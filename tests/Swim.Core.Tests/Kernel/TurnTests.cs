@@ -8,33 +8,10 @@ using Xunit;
 
 namespace Swim.Core.Tests.Kernel;
 
-/// <summary>The rules of turns. Each holds, and its planted bug breaks it.</summary>
+/// <summary>The rules of turns.</summary>
 public sealed class TurnTests
 {
     private const string Job = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""";
-
-    private static readonly Dictionary<Mutant, Func<bool>> Rules = new()
-    {
-        [Mutant.OutputsBeforeEndOfTurn] = AnswersWaitForTheRecordOfTheirTurn,
-        [Mutant.CheckpointWithinTurn] = ACheckpointHasNoCellThatTheLogLacks,
-        [Mutant.FullDiskWithinTurn] = AFullDiskShowsNothingOfTheOpenTurn,
-        [Mutant.OwnAnswerLeavesFullDisk] = AFullDiskAcknowledgesNothingThatItLacks,
-        [Mutant.ForgettingWithinTurn] = AWorkflowSubmittedAfterItsTombstoneWasDroppedSurvives,
-        [Mutant.RollbackWaitsForTurn] = NewsOfLostWritesChangesTheWriterAtOnce,
-        [Mutant.TurnWithoutBudget] = AFloodOfLargeInputsIsCutIntoRecords,
-        [Mutant.RecordOfAnyWidth] = EachRecordNamesItsBuckets,
-    };
-
-    public static TheoryData<string> Bugs { get; } = [.. InjectedBugs.OfTurns.Select(static bug => $"{bug}")];
-
-    [Theory, MemberData(nameof(Bugs))]
-    public void A_rule_holds_and_its_bug_breaks_it(string name)
-    {
-        var bug = Enum.Parse<Mutant>(name);
-
-        Assert.True(Rules[bug](), "It does not hold.");
-        Assert.False(InjectedBugs.Run(bug, Rules[bug]), "The bug goes unnoticed.");
-    }
 
     [Fact]
     public void The_inputs_of_a_turn_share_one_record_and_one_sync()
@@ -72,7 +49,8 @@ public sealed class TurnTests
 
     private static GetCommand Get(string key) => new("default", Submission(key).Id, TimeSpan.Zero);
 
-    private static bool AnswersWaitForTheRecordOfTheirTurn()
+    [Fact]
+    public void Answers_wait_for_the_record_of_their_turn()
     {
         var node = new LoneKernel();
         node.Ask(Submission("k"));
@@ -80,29 +58,29 @@ public sealed class TurnTests
         node.EndTurn();
         var early = node.Answers.Count;
         node.Settle();
-        return (early, node.Answers.Count) == (0, 2);
+        Assert.Equal((0, 2), (early, node.Answers.Count));
     }
 
-    private static bool ACheckpointHasNoCellThatTheLogLacks()
+    [Fact]
+    public void A_checkpoint_has_no_cell_that_the_log_lacks()
     {
         var node = new LoneKernel();
         node.Ask(Submission("k"));
-        try
-        {
-            return node.Kernel.NextPiece().Blocks.Count == node.Records.Count;
-        }
-        catch (InvariantException)
-        {
-            node.EndTurn();
-            return (node.Kernel.NextPiece().Blocks.Count, node.Records.Count) == (1, 1);
-        }
+        Assert.Throws<InvariantException>(() => node.Kernel.NextPiece());
+
+        node.EndTurn();
+
+        Assert.Equal((1, 1), (node.Kernel.NextPiece().Blocks.Count, node.Records.Count));
     }
 
-    private static bool AFullDiskShowsNothingOfTheOpenTurn() => FullAfter(static node => node.Ask(Get("k")), isTurnOver: false)
-        .TrueForAll(static answer => answer.Reply is Refused { Code: "DISK_FULL" });
+    [Fact]
+    public void A_full_disk_shows_nothing_of_the_open_turn() => Assert.All(
+        FullAfter(static node => node.Ask(Get("k")), isTurnOver: false),
+        static answer => Assert.Equal("DISK_FULL", Assert.IsType<Refused>(answer.Reply).Code));
 
-    private static bool AFullDiskAcknowledgesNothingThatItLacks() =>
-        FullAfter(static _ => { }, isTurnOver: true) is [{ Reply: Refused { Code: "DISK_FULL" } }];
+    [Fact]
+    public void A_full_disk_acknowledges_nothing_that_it_lacks() =>
+        Assert.Equal("DISK_FULL", Assert.IsType<Refused>(Assert.Single(FullAfter(static _ => { }, isTurnOver: true)).Reply).Code);
 
     private static List<Answer> FullAfter(Action<LoneKernel> more, bool isTurnOver)
     {
@@ -112,10 +90,12 @@ public sealed class TurnTests
         if (isTurnOver) node.EndTurn();
         node.Do(kernel => kernel.OnDiskFull(node.Now, isFull: true));
         node.EndTurn();
+        Assert.NotEmpty(node.Answers);
         return node.Answers;
     }
 
-    private static bool AWorkflowSubmittedAfterItsTombstoneWasDroppedSurvives()
+    [Fact]
+    public void A_workflow_submitted_after_its_tombstone_was_dropped_survives()
     {
         var node = new LoneKernel();
         var id = Submission("k").Id;
@@ -131,10 +111,11 @@ public sealed class TurnTests
         node.Settle();
 
         Assert.Equal((0, 1), (node.Replica.TombstoneCount, node.Replica.WorkflowCount));
-        return node.Replayed().WorkflowCount == 1;
+        Assert.True(node.Replayed().WorkflowCount == 1);
     }
 
-    private static bool NewsOfLostWritesChangesTheWriterAtOnce()
+    [Fact]
+    public void News_of_lost_writes_changes_the_writer_at_once()
     {
         var node = new LoneKernel();
         var writer = node.Replica.Writer;
@@ -147,19 +128,22 @@ public sealed class TurnTests
         var next = node.Replica.Writer;
         node.Settle();
 
-        return next != writer && node.Replayed() is { WorkflowCount: 1 } replayed && replayed.Writer == next;
+        Assert.True(next != writer && node.Replayed() is { WorkflowCount: 1 } replayed && replayed.Writer == next);
     }
 
-    private static bool AFloodOfLargeInputsIsCutIntoRecords()
+    [Fact]
+    public void A_flood_of_large_inputs_is_cut_into_records()
     {
         var node = new LoneKernel();
         var input = Encoding.UTF8.GetBytes($"\"{new string('x', 600_000)}\"");
         for (var key = 0; key < 12; key++) node.Ask(Submission($"{key}") with { Input = input });
         node.Settle();
-        return node.Records.TrueForAll(static record => record.Record.Length < CallBudget.BytesMax) && node.Replayed().WorkflowCount == 12;
+        Assert.True(node.Records.TrueForAll(static record => record.Record.Length < CallBudget.BytesMax));
+        Assert.True(node.Replayed().WorkflowCount == 12);
     }
 
-    private static bool EachRecordNamesItsBuckets()
+    [Fact]
+    public void Each_record_names_its_buckets()
     {
         var node = new LoneKernel();
         for (var key = 0; key < 200; key++) node.Ask(Submission($"{key}"));
@@ -167,6 +151,7 @@ public sealed class TurnTests
         // The planner writes in all these buckets after the last input.
         for (var key = 0; key < 200; key++) node.Ask(new CancelCommand("default", Submission($"{key}").Id));
         node.Settle();
-        return node.Records.TrueForAll(static record => record.Buckets.Named is not null) && node.Replayed().WorkflowCount == 200;
+        Assert.True(node.Records.TrueForAll(static record => record.Buckets.Named is not null));
+        Assert.True(node.Replayed().WorkflowCount == 200);
     }
 }

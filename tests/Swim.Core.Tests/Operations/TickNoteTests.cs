@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 
@@ -8,15 +7,9 @@ namespace Swim.Core.Tests.Operations;
 
 public sealed class TickNoteTests
 {
+    // No acknowledgement arrives, so each submission is answered late. Now and then the other member has returned meanwhile.
     [Fact]
     public void A_tick_is_not_noted_by_a_node_that_has_begun_to_wait_for_a_repair()
-    {
-        Assert.Equal(0, CountEarlyNotes());
-        Assert.NotEqual(0, InjectedBugs.Run(Mutant.TickIsNotedBeforeExchange, CountEarlyNotes));
-    }
-
-    // No acknowledgement arrives, so each submission is answered late. Now and then the other member has returned meanwhile.
-    private static int CountEarlyNotes()
     {
         var cluster = new KernelCluster(2);
         cluster.RunFor(3_000);
@@ -25,9 +18,15 @@ public sealed class TickNoteTests
             Timing = new("@every 1s", Overlap: OverlapPolicy.Allow),
             Definition = KernelCluster.Submission("""{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""").Definition,
         });
-        var early = 0;
+        var wasReady = new List<bool>();
         foreach (var node in cluster.Replicas.Values)
-            node.WatchWrites((cell, _) => early += cell.Key.Kind == CellKind.ScheduleProgress && !node.IsReady ? 1 : 0);
+        {
+            node.WatchWrites((cell, _) =>
+            {
+                if (cell.Key.Kind == CellKind.ScheduleProgress) wasReady.Add(node.IsReady);
+            });
+        }
+
         cluster.IsLost = static (from, to, _) => from != to;
         for (var round = 0; round < 20; round++)
         {
@@ -36,6 +35,6 @@ public sealed class TickNoteTests
             cluster.Heal();
         }
 
-        return early;
+        Assert.Equal([true], wasReady.Distinct());
     }
 }

@@ -19,37 +19,28 @@ public sealed class CorrectedClockTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public void A_delay_that_has_passed_during_a_sleep_ends_at_once_and_a_longer_one_in_its_time(int nodes)
-    {
+    public void A_delay_that_has_passed_during_a_sleep_ends_at_once_and_a_longer_one_in_its_time(int nodes) =>
         Assert.Equal("Succeeded Running Succeeded", StatesAfterSleep(nodes));
-        Assert.Equal("Running Running Running", InjectedBugs.Run(Mutant.JumpWakesNobody, () => StatesAfterSleep(1)));
-    }
 
     [Fact]
     public void A_step_forward_does_not_shorten_the_wait_for_a_slot()
     {
-        Assert.Equal("waits NO_SLOT", Story());
-        Assert.Equal("NO_SLOT NO_SLOT", InjectedBugs.Run(Mutant.JumpEndsWaitForSlot, Story));
+        var cluster = new KernelCluster(1, slots: 1);
+        cluster.RunFor(1_000);
+        Submit(cluster, "{tasks:[{id:a, tool:`builtin:delay`, arguments:{ms:600000}, timeout_ms:7200000}]}", "busy");
+        cluster.RunFor(1_000);
+        var id = Submit(cluster, "{tasks:[{id:a, echo(1), placement:{fallback:reject, wait_ms:30000}}]}");
+        cluster.RunFor(1_000);
+        cluster.SetClocks(Hour, 1);
+        var before = FailureAfter(28_000);
+        Assert.Equal(3_600_000, cluster.AheadMsOf(1));
+        Assert.Equal("waits NO_SLOT", $"{before} {FailureAfter(2_000)}");
 
-        static string Story()
+        string FailureAfter(int ms)
         {
-            var cluster = new KernelCluster(1, slots: 1);
-            cluster.RunFor(1_000);
-            Submit(cluster, "{tasks:[{id:a, tool:`builtin:delay`, arguments:{ms:600000}, timeout_ms:7200000}]}", "busy");
-            cluster.RunFor(1_000);
-            var id = Submit(cluster, "{tasks:[{id:a, echo(1), placement:{fallback:reject, wait_ms:30000}}]}");
-            cluster.RunFor(1_000);
-            cluster.SetClocks(Hour, 1);
-            var before = FailureAfter(28_000);
-            Assert.Equal(3_600_000, cluster.AheadMsOf(1));
-            return $"{before} {FailureAfter(2_000)}";
-
-            string FailureAfter(int ms)
-            {
-                cluster.RunFor(ms);
-                var task = Assert.IsType<Shown>(cluster.Ask(1, new GetCommand("default", id, TimeSpan.Zero))).View.Tasks[0];
-                return task.State == TaskState.Failed ? task.Failure!.Code : "waits";
-            }
+            cluster.RunFor(ms);
+            var task = Assert.IsType<Shown>(cluster.Ask(1, new GetCommand("default", id, TimeSpan.Zero))).View.Tasks[0];
+            return task.State == TaskState.Failed ? task.Failure!.Code : "waits";
         }
     }
 
@@ -62,7 +53,6 @@ public sealed class CorrectedClockTests
         var cluster = AfterCommonStep(nodes);
         Assert.All(All(nodes), node => Assert.Equal(3_600_000, cluster.AheadMsOf(node)));
         Assert.Empty(cluster.Notices.Where(static notice => notice is ClockIsOff or StampsAreAhead).ToList());
-        Assert.Equal(0, InjectedBugs.Run(Mutant.StepIsNotTold, () => AfterCommonStep(nodes)).AheadMsOf(1));
     }
 
     [Theory]
@@ -183,7 +173,6 @@ public sealed class CorrectedClockTests
         var ids = Enumerable.Range(0, 20).Select(key => Submit(cluster, Waiting, $"k{key}", door: 2)).ToList();
         cluster.Kill(1);
         Assert.All(ids, id => Assert.Equal(WorkflowState.Running, StateOf(cluster, id, afterMs: 100, door: 2)));
-        Assert.Equal([true, true, true], InjectedBugs.Run(Mutant.StampsAheadAreReady, () => Readiness(AfterOneWroteAhead(Hour))));
     }
 
     [Fact]
@@ -219,18 +208,11 @@ public sealed class CorrectedClockTests
     }
 
     [Fact]
-    public void A_lone_node_whose_stamps_are_ahead_says_so_and_keeps_its_deadlines()
-    {
+    public void A_lone_node_whose_stamps_are_ahead_says_so_and_keeps_its_deadlines() =>
         Assert.Equal("Succeeded Failed Failed", StatesOfDeadlines());
-        Assert.Equal("Failed Failed Running", InjectedBugs.Run(Mutant.DeadlineOfTwoClocks, StatesOfDeadlines));
-    }
 
     [Fact]
-    public void A_schedule_goes_on_although_its_last_tick_is_in_the_future()
-    {
-        Assert.Equal(3, RunsInHalfAMinute());
-        Assert.Equal(0, InjectedBugs.Run(Mutant.ScheduleWaitsForFutureTick, RunsInHalfAMinute));
-    }
+    public void A_schedule_goes_on_although_its_last_tick_is_in_the_future() => Assert.Equal(3, RunsInHalfAMinute());
 
     private static string StatesAfterSleep(int nodes)
     {

@@ -19,22 +19,16 @@ public sealed class CutOffEffectTests
     [InlineData(Cancel, EffectStanding.Unknown)]
     [InlineData(Timeout, EffectStanding.Unknown)]
     [InlineData("EXIT_CODE", EffectStanding.Undone)]
-    public void A_killed_program_leaves_its_effect_unknown(string end, EffectStanding standing)
-    {
+    public void A_killed_program_leaves_its_effect_unknown(string end, EffectStanding standing) =>
         Assert.Equal(standing, AfterProgram(end));
-        Assert.Equal(EffectStanding.Undone, InjectedBugs.Run(Mutant.CutOffCallCountsAsUndone, () => AfterProgram(end)));
-    }
 
     [Theory]
     [InlineData(Cancel, EffectStanding.Unknown)]
     [InlineData(Timeout, EffectStanding.Unknown)]
     [InlineData("MCP_ERROR", EffectStanding.Unknown)]
     [InlineData("MCP_TOOL_ERROR", EffectStanding.Undone)]
-    public void An_MCP_call_without_an_answer_leaves_its_effect_unknown(string end, EffectStanding standing)
-    {
+    public void An_MCP_call_without_an_answer_leaves_its_effect_unknown(string end, EffectStanding standing) =>
         Assert.Equal(standing, AfterCall(end));
-        Assert.Equal(EffectStanding.Undone, InjectedBugs.Run(Mutant.CutOffCallCountsAsUndone, () => AfterCall(end)));
-    }
 
     private static EffectStanding AfterProgram(string end)
     {

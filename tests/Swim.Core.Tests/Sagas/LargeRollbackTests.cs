@@ -31,16 +31,6 @@ public sealed class LargeRollbackTests
     }
 
     [Fact]
-    public void Without_the_bound_it_takes_more_than_there_is()
-    {
-        var orders = new Orders("together");
-
-        InjectedBugs.Run(Mutant.UndosWithoutBound, orders.RollBack);
-
-        Assert.InRange(orders.PeakBytes, Memory, long.MaxValue);
-    }
-
-    [Fact]
     public void With_enough_memory_every_undo_is_kept()
     {
         var orders = new Orders("together", 64 * Memory);

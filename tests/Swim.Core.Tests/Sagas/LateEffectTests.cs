@@ -21,20 +21,14 @@ public sealed class LateEffectTests
     [InlineData("timeout_ms: 2000,", false)]
     public void A_charge_that_succeeds_late_is_unknown_until_it_is_refunded(string timeout, bool cancels)
     {
-        Assert.Equal("refund(null) Unknown refund(1) Undone", Story());
-        Assert.Equal("refund(null) Undone Undone", InjectedBugs.Run(Mutant.LateEffectCountsAsUndone, Story));
-
-        string Story()
-        {
-            var order = new Order("run", timeout, cancels);
-            var before = order.Settle(60_000);
-            order.Node.End(order.Charge);
-            var after = order.Settle(1_000);
-            Assert.Equal(cancels ? TaskState.Cancelled : TaskState.Failed, order.Show().Tasks[0].State);
-            Assert.True(order.Show().State.IsTerminal());
-            Assert.Single(order.UndoKeys.Distinct());
-            return $"{before} {after}";
-        }
+        var order = new Order("run", timeout, cancels);
+        var before = order.Settle(60_000);
+        order.Node.End(order.Charge);
+        var after = order.Settle(1_000);
+        Assert.Equal(cancels ? TaskState.Cancelled : TaskState.Failed, order.Show().Tasks[0].State);
+        Assert.True(order.Show().State.IsTerminal());
+        Assert.Single(order.UndoKeys.Distinct());
+        Assert.Equal("refund(null) Unknown refund(1) Undone", $"{before} {after}");
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
 using Xunit;
 
@@ -16,7 +15,6 @@ public sealed class UndoValueTests
         const string Undo = "echo(`back $OUTPUT[redeem].hold.id`)";
 
         Assert.Equal("back null, refund; 2 undone", RollBack(value, Undo));
-        Assert.Equal("; 0 undone, OUTPUT_PATH_NOT_FOUND", InjectedBugs.Run(Mutant.NullFailsUndo, () => RollBack(value, Undo)));
     }
 
     [Theory]

@@ -1,4 +1,3 @@
-using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Xunit;
 using static Swim.Core.Tests.Storage.LogHarness;
@@ -78,16 +77,6 @@ public sealed class LogEndTests
             Assert.Equal(Records(1, 30), Recover(disk, out _));
             Assert.Equal(30, LogEnd.TryRead(disk)!.Through);
         }
-    }
-
-    [Fact]
-    public void With_the_planted_bugs_records_vanish_silently()
-    {
-        var (cut, missing) = (Written(_oneFile, 5), Written(_oneFile, 5));
-        cut[FirstFile] = cut[FirstFile][..(OffsetOf(3) + 5)];
-        missing.Delete(FirstFile);
-        Assert.Equal(Records(1, 2), InjectedBugs.Run(Mutant.CutLogPasses, () => Recover(cut, out _)));
-        Assert.Empty(InjectedBugs.Run(Mutant.MissingLogPasses, () => Recover(missing, out _)));
     }
 
     private static void AssertIsTold(MemoryDisk disk, string fault, int kept)

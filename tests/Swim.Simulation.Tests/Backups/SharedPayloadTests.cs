@@ -1,6 +1,5 @@
 using Swim.Core.Backups;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Replication.Packs;
 using Swim.Simulation.Tests.History;
 using Xunit;
@@ -38,10 +37,6 @@ public sealed class SharedPayloadTests
 
         Assert.InRange(cluster[0].HeldBytes, 0, Mib / 8);
     }
-
-    [Fact]
-    public void The_planted_bug_takes_it_for_freed() => Assert.InRange(
-        InjectedBugs.Run(Mutant.SharedPayloadsAreNotCounted, static () => SealDuringTwoBackups().Cluster[0].HeldBytes), 0, Mib / 8);
 
     private static (SealingCluster Cluster, BackupPage[] FirstPages) SealDuringTwoBackups()
     {

@@ -1,6 +1,5 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 
@@ -9,11 +8,8 @@ namespace Swim.Simulation.Tests.History;
 public sealed class FullDiskReadTests
 {
     [Fact]
-    public void A_node_that_is_cut_off_with_a_full_disk_does_not_deny_a_workflow()
-    {
+    public void A_node_that_is_cut_off_with_a_full_disk_does_not_deny_a_workflow() =>
         Assert.Equal(RefusalReason.Unavailable, ReasonOfRead());
-        Assert.Equal(RefusalReason.NotFound, InjectedBugs.Run(Mutant.FullDiskDeniesWorkflow, ReasonOfRead));
-    }
 
     private static RefusalReason ReasonOfRead()
     {

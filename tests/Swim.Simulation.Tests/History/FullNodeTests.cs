@@ -30,18 +30,14 @@ public sealed class FullNodeTests
     {
         Assert.True(Drains(nodes, restartMib: null));
         Assert.InRange(_mostBytes, _shares.RefusesAt, _shares.CeilingAt);
-        Assert.False(InjectedBugs.Run(Mutant.FullNodeSealsNothing, () => Drains(nodes, restartMib: null)));
     }
 
     [Theory]
     [InlineData(1, 12)]
     [InlineData(1, 9)]
     [InlineData(3, 12)]
-    public void A_backlog_that_alone_fills_the_node_drains_without_a_failure(int nodes, int restartMib)
-    {
+    public void A_backlog_that_alone_fills_the_node_drains_without_a_failure(int nodes, int restartMib) =>
         Assert.True(Drains(nodes, restartMib));
-        Assert.False(InjectedBugs.Run(Mutant.FullNodeStartsNothing, () => Drains(nodes, restartMib)));
-    }
 
     [Fact]
     public void Loops_that_do_not_fit_together_finish_one_after_the_other()
@@ -75,7 +71,6 @@ public sealed class FullNodeTests
         // A node near a threshold is full whenever a few jobs wake, and has room whenever they rest.
         Assert.True(Drains(14));
         Assert.True(Drains(13));
-        Assert.False(InjectedBugs.Run(Mutant.ParkedWorkflowsHoldAll, () => Drains(13)));
 
         bool Drains(int mib)
         {
@@ -156,24 +151,18 @@ public sealed class FullNodeTests
     [Fact]
     public void Copying_pauses_while_the_disk_is_nearly_full()
     {
-        Assert.True(Pauses());
-        Assert.False(InjectedBugs.Run(Mutant.CopyFillsShortDisk, Pauses));
+        const int Jobs = 400;
+        var cluster = new SealingCluster(3, joining: 1, static world => world.Sealing = AtOnce with { BatchBytes = 1 << 20 });
+        cluster.Seal(Enumerable.Range(0, Jobs).Select(static number => $"k{number}"), Succeeds.Replace("1", $"\"{Page}{Page}\"", StringComparison.Ordinal));
+        cluster.Join();
+        cluster[2].OnDiskShort(true);
+        cluster.Run(40);
+        var copied = Copied();
+        cluster[2].OnDiskShort(false);
+        Assert.True(cluster.RunUntil(() => Copied() == Jobs));
+        Assert.True(copied < Jobs / 2);
 
-        static bool Pauses()
-        {
-            const int Jobs = 400;
-            var cluster = new SealingCluster(3, joining: 1, static world => world.Sealing = AtOnce with { BatchBytes = 1 << 20 });
-            cluster.Seal(Enumerable.Range(0, Jobs).Select(static number => $"k{number}"), Succeeds.Replace("1", $"\"{Page}{Page}\"", StringComparison.Ordinal));
-            cluster.Join();
-            cluster[2].OnDiskShort(true);
-            cluster.Run(40);
-            var copied = Copied();
-            cluster[2].OnDiskShort(false);
-            Assert.True(cluster.RunUntil(() => Copied() == Jobs));
-            return copied < Jobs / 2;
-
-            long Copied() => cluster[2].History.Workflows + cluster[2].WorkflowCount;
-        }
+        long Copied() => cluster[2].History.Workflows + cluster[2].WorkflowCount;
     }
 
     private static string Loop(int elements) => $$"""{"tasks":[{{LoopTask("a", elements)}}]}""";

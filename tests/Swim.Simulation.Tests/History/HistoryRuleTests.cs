@@ -12,119 +12,101 @@ using static Swim.Simulation.Tests.History.SealingCluster;
 
 namespace Swim.Simulation.Tests.History;
 
-/// <summary>The rules of history files. Each holds, and its planted bug breaks it.</summary>
+/// <summary>The rules of history files.</summary>
 public sealed class HistoryRuleTests
 {
-    private static readonly Dictionary<Mutant, Func<bool>> Rules = new()
-    {
-        [Mutant.SealedKeyIsFree] = ARepeatedSubmissionFindsTheSealedWorkflow,
-        [Mutant.ChangeLeavesPackAlive] = ALateCellStays,
-        [Mutant.SealedCountsAsUnknown] = ALateCellHidesNothingOfItsWorkflow,
-        [Mutant.OvertakenReadIsUsed] = AReadThatADeletionOvertakesLeavesNoTrace,
-        [Mutant.SeenCellsAreRead] = CellsThatWereSeenCauseNoRead,
-        [Mutant.DroppedFrameIsSeen] = AFrameWithoutRoomToWaitIsNotSeen,
-        [Mutant.RepairSkipsSealed] = ANewOwnerGetsTheHistory,
-        [Mutant.SealedLossIsNotSought] = ALossThatTheContextHidesIsMended,
-        [Mutant.HandoffSkipsSealed] = HistoryIsDroppedOnlyOnceTheOwnerHasSeenIt,
-        [Mutant.SealedWritersUnnamed] = SealedCellsKeepTheirWritersInUse,
-        [Mutant.DueHistoryWaitsForRound] = AllThatIsDueGoesInOneRound,
-        [Mutant.ChangedFamilyIsIndexed] = ACellThatComesWhileTheFileIsWrittenStays,
-        [Mutant.FileDeletedBeforeCheckpoint] = ACrashAfterAThawLosesNothing,
-        [Mutant.LostPacksStaySeen] = ALostPackIsNoLongerSeenAndComesBack,
-        [Mutant.ShortDiskTakesWork] = AShortDiskRefusesNewWorkAndGoesOnDeleting,
-        [Mutant.GapIsOverlooked] = AnOlderWorkflowCountsAsCopiedOnlyOnceItIsWhole,
-        [Mutant.NobodyPlansForNewOwner] = AWorkflowRunsWhileItsFirstOwnerStillCopies,
-    };
-
-    public static TheoryData<string> Bugs { get; } = [.. InjectedBugs.OfHistory.Select(static bug => $"{bug}")];
-
-    [Theory, MemberData(nameof(Bugs))]
-    public void A_rule_holds_and_its_bug_breaks_it(string name)
-    {
-        var bug = Enum.Parse<Mutant>(name);
-
-        Assert.True(Rules[bug](), "It does not hold.");
-        Assert.False(InjectedBugs.Run(bug, Rules[bug]), "The bug goes unnoticed.");
-    }
-
     private static IEnumerable<string> Keys() => Enumerable.Range(0, int.MaxValue).Select(static number => $"k{number}");
 
     private static IEnumerable<string> KeysIn(Func<int, bool> isFor) =>
         Keys().Where(key => isFor(Buckets.BucketOf(WorkflowId.PlaceOf("default", key))));
 
-    private static bool ARepeatedSubmissionFindsTheSealedWorkflow()
+    [Fact]
+    public void A_repeated_submission_finds_the_sealed_workflow()
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
-        if (cluster.Ask(Submission("k")) is not Submitted { Existing: true }) return false;
+        Assert.True(Assert.IsType<Submitted>(cluster.Ask(Submission("k"))).Existing);
         cluster.Run(2);
-        return cluster.Ask(Submission("k", Fails)) is Refused { Code: "KEY_TAKEN" } refusal && refusal.Holder == id;
+        Assert.True(cluster.Ask(Submission("k", Fails)) is Refused { Code: "KEY_TAKEN" } refusal && refusal.Holder == id);
     }
 
-    private static bool ALateCellStays()
+    [Fact]
+    public void A_late_cell_stays()
     {
         var cluster = new SealingCluster();
         var late = cluster.LateCell(cluster.SealOne());
         cluster.Push(late);
         cluster.Run(3);
-        return cluster.Has(late) && cluster[0].WorkflowCount == 0;
+        Assert.True(cluster.Has(late));
+        Assert.True(cluster[0].WorkflowCount == 0);
     }
 
-    private static bool ALateCellHidesNothingOfItsWorkflow()
+    [Fact]
+    public void A_late_cell_hides_nothing_of_its_workflow()
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
         cluster.Push(cluster.LateCell(id));
         cluster.Run(1);
-        return cluster.Ask(Get(id)) is Shown { View.State: WorkflowState.Succeeded };
+        Assert.True(cluster.Ask(Get(id)) is Shown { View.State: WorkflowState.Succeeded });
     }
 
-    private static bool AReadThatADeletionOvertakesLeavesNoTrace()
+    [Fact]
+    public void A_read_that_a_deletion_overtakes_leaves_no_trace()
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
         cluster.Nodes[0].Ask(new DeleteCommand("default", id), static _ => { });
-        return cluster.Ask(Get(id)) is Refused { Code: "COLLECTED" } && cluster[0].DigestOf(BucketOf(id)) == 0;
+        Assert.True(cluster.Ask(Get(id)) is Refused { Code: "COLLECTED" });
+        Assert.Equal(0, cluster[0].DigestOf(BucketOf(id)));
     }
 
-    private static bool CellsThatWereSeenCauseNoRead()
+    [Fact]
+    public void Cells_that_were_seen_cause_no_read()
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
         cluster.Give(DeltaFrame.Repair(BucketOf(id), [.. cluster[0].Find(id)!.All], null));
         cluster.Run(1);
-        return cluster[0].History.PacksRead == 0;
+        Assert.Equal(0, cluster[0].History.PacksRead);
     }
 
-    private static bool AFrameWithoutRoomToWaitIsNotSeen()
+    [Fact]
+    public void A_frame_without_room_to_wait_is_not_seen()
     {
         var cluster = new SealingCluster(adjust: static world => world.Sealing = AtOnce with { WaitingMax = 1 });
         var late = cluster.Seal(["a", "b"]).Select(id => cluster.LateCell(id)).ToList();
         late.ForEach(cluster.Push);
         cluster.Run(1);
-        return cluster.Has(late[0]) && !cluster.Has(late[1]) && !cluster.OwnBucket(late[1].Key.Workflow).Context.Contains(late[1].Dot);
+        Assert.True(cluster.Has(late[0]));
+        Assert.False(cluster.Has(late[1]));
+        Assert.False(cluster.OwnBucket(late[1].Key.Workflow).Context.Contains(late[1].Dot));
     }
 
     // In several pages of one bucket.
-    private static bool ANewOwnerGetsTheHistory()
+    [Fact]
+    public void A_new_owner_gets_the_history()
     {
         var cluster = new SealingCluster(3, joining: 1, static world => world.Sealing = AtOnce with { StepBytes = 700 });
         var ids = cluster.Seal(KeysIn(static bucket => bucket == 5).Take(12));
         cluster.Join();
-        return cluster.RunUntil(() => cluster[2].History.Workflows == ids.Length) && cluster[2].DigestOf(5) == cluster[0].DigestOf(5);
+        Assert.True(cluster.RunUntil(() => cluster[2].History.Workflows == ids.Length));
+        Assert.Equal(cluster[0].DigestOf(5), cluster[2].DigestOf(5));
     }
 
-    private static bool ALossThatTheContextHidesIsMended()
+    [Fact]
+    public void A_loss_that_the_context_hides_is_repaired()
     {
         var cluster = new SealingCluster(2);
         var id = cluster.SealOne();
         var bucket = cluster.OwnBucket(id);
         bucket.LosePacks(bucket.Sealed!.All.ToHashSet(), new PackSums());
-        return cluster.RunUntil(() => cluster[0].Find(id) is not null, 10);
+        Assert.True(cluster.RunUntil(() => cluster[0].Find(id) is not null, 10));
     }
 
     // Its own context cannot tell that the owner has everything: both former owners have lost theirs.
-    private static bool HistoryIsDroppedOnlyOnceTheOwnerHasSeenIt()
+    [Fact]
+    public void History_is_dropped_only_once_the_owner_has_seen_it()
     {
         var cluster = new SealingCluster(3, joining: 1, static world => world.Replicas = 2);
         foreach (var id in cluster.Seal(Keys().Take(30)))
@@ -137,31 +119,36 @@ public sealed class HistoryRuleTests
         foreach (var owner in cluster.Nodes.Skip(1)) owner.SlowLoop(TimeSpan.FromMinutes(1));
         cluster.Simulator.World.Observers.Add(new EmptyOwners(cluster.Simulator));
         cluster.Run(5);
-        return cluster[0].Handoff is { Left: > 0, Dropped: 0 };
+        Assert.True(cluster[0].Handoff is { Left: > 0, Dropped: 0 });
     }
 
-    private static bool SealedCellsKeepTheirWritersInUse()
+    [Fact]
+    public void Sealed_cells_keep_their_writers_in_use()
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
         var isNamed = cluster.OwnBucket(id).NamedWriters().Contains(cluster[0].Writer);
         cluster.Ask(Get(id));
         cluster.OwnBucket(id).Thaw(id.Place);
-        return isNamed && !cluster.OwnBucket(id).Sealed!.Sums.Writers.Any();
+        Assert.True(isNamed);
+        Assert.False(cluster.OwnBucket(id).Sealed!.Sums.Writers.Any());
     }
 
     // A round takes 5 s here.
-    private static bool AllThatIsDueGoesInOneRound()
+    [Fact]
+    public void All_that_is_due_goes_in_one_round()
     {
         var cluster = new SealingCluster(adjust: static world => world.Forgetting = Keeping(320));
         var ids = cluster.Seal(Keys().Take(20));
         cluster.Run(310);
         var areKept = cluster[0].CollectedCount == 0;
         cluster.Run(18);
-        return areKept && cluster[0].CollectedCount == ids.Length;
+        Assert.True(areKept);
+        Assert.True(cluster[0].CollectedCount == ids.Length);
     }
 
-    private static bool ACellThatComesWhileTheFileIsWrittenStays()
+    [Fact]
+    public void A_cell_that_comes_while_the_file_is_written_stays()
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
@@ -173,10 +160,11 @@ public sealed class HistoryRuleTests
         }
 
         cluster.Run(2);
-        return late.TrueForAll(cell => cluster.Has(cell));
+        Assert.True(late.TrueForAll(cell => cluster.Has(cell)));
     }
 
-    private static bool ACrashAfterAThawLosesNothing()
+    [Fact]
+    public void A_crash_after_a_thaw_loses_nothing()
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
@@ -186,10 +174,11 @@ public sealed class HistoryRuleTests
         cluster.Run(0.15);
         cluster.Nodes[0].Disk.SyncDirectory();
         cluster.Restart();
-        return cluster.Ask(Get(id)) is Shown;
+        Assert.True(cluster.Ask(Get(id)) is Shown);
     }
 
-    private static bool ALostPackIsNoLongerSeenAndComesBack()
+    [Fact]
+    public void A_lost_pack_is_no_longer_seen_and_comes_back()
     {
         var options = AtOnce with { ScrubPeriod = TimeSpan.FromSeconds(5), RewriteAfter = TimeSpan.FromMinutes(2) };
         var cluster = new SealingCluster(2, adjust: world => world.Sealing = options);
@@ -197,36 +186,41 @@ public sealed class HistoryRuleTests
         var (write, damaged) = (cluster[0].Find(id)!.All.First().Dot, cluster.FilesOf());
         cluster.DamagePacks();
         cluster.Nodes[0].SlowLoop(TimeSpan.FromMilliseconds(200));
-        if (!cluster.RunUntil(() => cluster[0].History.PacksLost == 1) || cluster.OwnBucket(id).Context.Contains(write)) return false;
+        Assert.True(cluster.RunUntil(() => cluster[0].History.PacksLost == 1));
+        Assert.False(cluster.OwnBucket(id).Context.Contains(write));
         cluster.Nodes[0].SlowLoop(TimeSpan.Zero);
-        return cluster.RunUntil(() => cluster[0].History.Workflows == 1 && !cluster.FilesOf().Intersect(damaged).Any());
+        Assert.True(cluster.RunUntil(() => cluster[0].History.Workflows == 1 && !cluster.FilesOf().Intersect(damaged).Any()));
     }
 
-    private static bool AShortDiskRefusesNewWorkAndGoesOnDeleting()
+    [Fact]
+    public void A_short_disk_refuses_new_work_and_goes_on_deleting()
     {
         var cluster = new SealingCluster(2);
         var ids = cluster.Seal(Keys().Take(8));
         cluster[1].OnDiskShort(true);
         cluster.Run(2);
-        if (Keys().Skip(8).Take(8).Any(key => cluster.Ask(Submission(key)) is not Refused { Code: "DISK_FULL" })) return false;
+        Assert.All(Keys().Skip(8).Take(8), key => Assert.Equal("DISK_FULL", Assert.IsType<Refused>(cluster.Ask(Submission(key))).Code));
         var files = cluster.FilesOf(1);
         foreach (var id in ids) Assert.IsType<Operated>(cluster.Ask(new DeleteCommand("default", id)));
-        if (!cluster.RunUntil(() => !cluster.FilesOf(1).Intersect(files).Any())) return false;
+        Assert.True(cluster.RunUntil(() => !cluster.FilesOf(1).Intersect(files).Any()));
         cluster[1].OnDiskShort(false);
         cluster.Run(6);
-        return cluster.Ask(Submission("later")) is Submitted;
+        Assert.True(cluster.Ask(Submission("later")) is Submitted);
     }
 
-    private static bool AnOlderWorkflowCountsAsCopiedOnlyOnceItIsWhole()
+    [Fact]
+    public void An_older_workflow_counts_as_copied_only_once_it_is_whole()
     {
         var (joining, job) = (new JoiningCluster(), JoiningCluster.Job(JoiningCluster.Sleeps));
         joining.Cluster.Ask(job);
         joining.Cluster.Run(2.5);
         joining.Join();
-        return joining.AwaitEnd(job.Id) is Shown { View.Durable: AckLevel.K } && joining.Cluster[2].Find(job.Id)?.Submission is not null;
+        Assert.True(joining.AwaitEnd(job.Id) is Shown { View.Durable: AckLevel.K });
+        Assert.True(joining.Cluster[2].Find(job.Id)?.Submission is not null);
     }
 
-    private static bool AWorkflowRunsWhileItsFirstOwnerStillCopies()
+    [Fact]
+    public void A_workflow_runs_while_its_first_owner_still_copies()
     {
         var cluster = new SealingCluster(3, joining: 1, static world => world.Sealing = AtOnce with { BatchBytes = 20_000 });
         foreach (var key in Keys().Take(700)) cluster.Nodes[0].Ask(Submission(key), static _ => { });
@@ -241,7 +235,7 @@ public sealed class HistoryRuleTests
         var job = Submission(KeysIn(one => one == bucket).Skip(2).First());
         cluster.Nodes[0].Ask(job, static _ => { });
         cluster.RunUntil(() => cluster[0].Find(job.Id)?.Run?.Outcome == WorkflowState.Succeeded);
-        return cluster[2].IsInInitialSync(bucket);
+        Assert.True(cluster[2].IsInInitialSync(bucket));
     }
 
     // It answers each offer as an owner that has seen a later write, and has not copied anything yet.

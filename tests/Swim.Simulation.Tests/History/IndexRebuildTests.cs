@@ -19,9 +19,6 @@ public sealed class IndexRebuildTests
     [Fact]
     public void The_bucket_comes_back_with_what_has_changed_since_it_was_sealed() => Assert.True(ComesBack());
 
-    [Fact]
-    public void With_the_planted_bug_its_history_is_lost() => Assert.False(InjectedBugs.Run(Mutant.LostIndexLosesHistory, ComesBack));
-
     private static bool ComesBack()
     {
         // One file has them all, so it outlives the packs that die.

@@ -53,20 +53,6 @@ public sealed class LargeBucketTests
         Assert.All([_cluster[0], _cluster[1]], static sender => Assert.InRange(sender.History.PacksRead, 0, 1));
     }
 
-    [Fact]
-    public void Without_sealing_the_copy_stops_and_without_the_stop_it_fills_the_memory()
-    {
-        Assert.False(InjectedBugs.Run(Mutant.PagesAreNotSealed, () => Settles(Echo)));
-        Assert.True(InjectedBugs.Run(Mutant.CopyFillsMemory, () => Settles(Waits)));
-        Assert.InRange(_mostBytes, Small.Bytes, long.MaxValue);
-
-        bool Settles(string json)
-        {
-            Join(json, AllKeys);
-            return Watch(() => IsSettled, 25);
-        }
-    }
-
     [Theory]
     [InlineData(0, Jobs)]
     [InlineData(1, 12)]
@@ -142,19 +128,13 @@ public sealed class LargeBucketTests
     [Fact]
     public void A_lost_page_is_asked_for_again_while_another_bucket_waits()
     {
-        Assert.True(Settles());
-        Assert.False(InjectedBugs.Run(Mutant.WaitingHidesStall, Settles));
-
-        bool Settles()
-        {
-            Join(Waits, [.. AllKeys[..36], .. KeysOf(static bucket => bucket == Large + 1).Take(36)]);
-            var losers = new HashSet<int>();
-            _cluster.Simulator.World.OnWire = (node, message) =>
-                message is RepairCells { Last: false } && _cluster[2].HeldBytes >= Small.SealsAt && losers.Add(node)
-                    ? new ClockAsk(0)
-                    : message;
-            return Watch(() => IsSettled, 40);
-        }
+        Join(Waits, [.. AllKeys[..36], .. KeysOf(static bucket => bucket == Large + 1).Take(36)]);
+        var losers = new HashSet<int>();
+        _cluster.Simulator.World.OnWire = (node, message) =>
+            message is RepairCells { Last: false } && _cluster[2].HeldBytes >= Small.SealsAt && losers.Add(node)
+                ? new ClockAsk(0)
+                : message;
+        Assert.True(Watch(() => IsSettled, 40));
     }
 
     [Fact]

@@ -27,7 +27,6 @@ public sealed class LargePackTests
 
         Assert.InRange(AllocatedBy(() => file = Write(Number, cells)), 0, 4 * Mib);
         Assert.InRange(AllocatedBy(() => Assert.NotNull(new HistoryDisk(_disk, 0).ReadPack(AddressOf(file, 0)))), 17 * Mib, 19 * Mib);
-        Assert.InRange(InjectedBugs.Run(Mutant.PackIsHeldWhole, () => AllocatedBy(() => Write(Number + 1, cells))), 17 * Mib, long.MaxValue);
     }
 
     [Theory]
@@ -97,7 +96,6 @@ public sealed class LargePackTests
         var digest = cells.Aggregate(UInt128.Zero, static (sum, cell) => unchecked(sum + cell.WideDigest));
 
         Assert.InRange(AllocatedBy(Recount), 0, readingBytes * 1.1);
-        Assert.InRange(InjectedBugs.Run(Mutant.RecountHoldsPacks, () => AllocatedBy(Recount)), readingBytes * 1.5, long.MaxValue);
 
         void Recount()
         {

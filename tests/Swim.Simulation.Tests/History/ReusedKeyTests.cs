@@ -183,10 +183,6 @@ public sealed class ReusedKeyTests
         AssertRanSince(cluster, job.Id, submittedMs);
     }
 
-    [Fact]
-    public void The_planted_adoption_is_caught() => InjectedBugs.Run(Mutant.EarlierChildMergesIn,
-        () => Assert.Throws<Xunit.Sdk.InRangeException>(The_new_use_does_not_adopt_a_child_that_came_without_its_root));
-
     // The parent's tombstone comes late from another owner, so the child's is much younger and stays longer.
     private static SealingCluster WithSealedTombstoneOfChild(SubmitCommand job)
     {

@@ -43,7 +43,6 @@ public sealed class StoppedNodeTests
     public void A_pack_that_the_replay_has_loaded_counts_towards_the_next_checkpoint()
     {
         Assert.InRange(FreedAfterLoading(2) - FreedAfterLoading(1), PackBytes, PackBytes * 1.1);
-        Assert.Equal(0, InjectedBugs.Run(Mutant.ReplayedPacksAreNotCounted, () => FreedAfterLoading(2)));
 
         long FreedAfterLoading(int packs)
         {
@@ -67,16 +66,14 @@ public sealed class StoppedNodeTests
         Assert.Empty(_cluster.FilesOf());
     }
 
-    [Theory]
-    [InlineData(false, 3)]
-    [InlineData(true, 0)]
-    public void Restamping_seals_each_pack_of_a_bucket_before_it_reads_the_next(bool hasBug, int files)
+    [Fact]
+    public void Restamping_seals_each_pack_of_a_bucket_before_it_reads_the_next()
     {
         var restamping = new Restamping(Node.Disk, Node.Id, Shares.Bytes) { BatchBytes = PackBytes / 2 };
 
-        InjectedBugs.Run(hasBug ? Mutant.RestampingHoldsBucket : Mutant.None, () => restamping.Run(_cluster.Simulator.TrueMs - 3_600_000));
+        restamping.Run(_cluster.Simulator.TrueMs - 3_600_000);
 
-        Assert.Equal(files, (Replay().Find(Bucket)!.Sealed?.All ?? []).Select(static address => address.File).Distinct().Count());
+        Assert.Equal(3, (Replay().Find(Bucket)!.Sealed?.All ?? []).Select(static address => address.File).Distinct().Count());
     }
 
     [Fact]
@@ -123,10 +120,8 @@ public sealed class StoppedNodeTests
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_large_pack_waits_for_the_checkpoint_without_which_a_replay_would_not_hold_it(bool hasBug)
+    [Fact]
+    public void A_large_pack_waits_for_the_checkpoint_without_which_a_replay_would_not_hold_it()
     {
         var (store, outbox) = (Replay(), new Outbox());
         var call = new ReplicaCall(new ReplicaSettings(Node.Id, 1), new Prng(1));
@@ -134,15 +129,11 @@ public sealed class StoppedNodeTests
         call.Begin(new Now(0, 0), outbox);
         store.History.FreedBytes = Shares.FullAt;
 
-        var waits = InjectedBugs.Run(hasBug ? Mutant.PackIgnoresReplay : Mutant.None, () =>
-        {
-            room.Wait(new ReadPacks([store.Find(Bucket)!.Sealed!.All.First()], long.MaxValue), PackBytes, static _ => { });
-            return !outbox.Items.OfType<ReadPacks>().Any();
-        });
+        room.Wait(new ReadPacks([store.Find(Bucket)!.Sealed!.All.First()], long.MaxValue), PackBytes, static _ => { });
+        Assert.Empty(outbox.Items.OfType<ReadPacks>());
         store.History.FreedBytes = 0;
         room.Tend();
 
-        Assert.Equal(!hasBug, waits);
         Assert.Equal(PackBytes, Assert.Single(outbox.Items.OfType<ReadPacks>()).RoomBytes);
     }
 

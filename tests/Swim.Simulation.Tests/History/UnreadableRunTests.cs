@@ -16,16 +16,8 @@ public sealed class UnreadableRunTests
     [Fact]
     public void A_schedule_goes_on_after_a_run_that_cannot_be_read() => Assert.True(FiresAfterDamage());
 
-    [Fact]
-    public void With_the_planted_bug_the_schedule_stands_still() =>
-        Assert.False(InjectedBugs.Run(Mutant.UnreadableRunHoldsSchedule, FiresAfterDamage));
-
     [Theory, InlineData(false), InlineData(true)]
     public void An_unreadable_run_keeps_its_key_for_its_retention_and_then_expires(bool losesRows) => Assert.True(Expires(losesRows));
-
-    [Fact]
-    public void With_the_planted_bug_it_never_expires() =>
-        Assert.False(InjectedBugs.Run(Mutant.UnreadableNeverExpires, static () => Expires(losesRows: false)));
 
     [Theory, InlineData(false, "NOT_FOUND"), InlineData(true, Unreadable)]
     public void A_retention_of_its_own_is_kept_and_is_never_guessed(bool losesRows, string atLast)

@@ -162,12 +162,4 @@ public sealed class CancelByKeyTests
 
         Assert.Equal(0, bucket.TombstoneCount);
     }
-
-    [Fact]
-    public void Each_rule_has_a_test_that_finds_its_planted_bug()
-    {
-        AssertFinds(Mutant.CancelOvertakesJob, A_job_that_arrives_after_its_cancel_does_not_run_even_after_a_restart);
-        AssertFinds(Mutant.SkipIsNotNoted, A_cancel_that_arrives_late_spares_the_job_for_which_a_later_call_was_skipped);
-        AssertFinds(Mutant.SlowClockIsBelieved, A_caller_with_a_slow_clock_cancels_and_replaces_all_the_same);
-    }
 }

@@ -124,10 +124,6 @@ public sealed class ContinuationTests
         Assert.Equal("PARENT_NOT_FOUND", Assert.IsType<Refused>(reply).Code);
     }
 
-    [Fact]
-    public void A_parent_that_wakes_nobody_is_found() =>
-        AssertFinds(Mutant.ParentWakesNobody, It_starts_when_its_parent_has_succeeded_also_after_a_restart);
-
     private static WorkflowId Continue(JobCluster cluster, WorkflowId parent) =>
         cluster.Submit("next", Quick, new JobTerms { After = parent });
 }

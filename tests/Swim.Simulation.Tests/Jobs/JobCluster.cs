@@ -27,10 +27,6 @@ internal sealed class JobCluster(int nodes = 1, Action<SimWorld>? adjust = null)
 
     public SealingCluster Nodes { get; } = new(nodes, adjust: adjust);
 
-    /// <summary>Says whether a test fails once a bug is planted.</summary>
-    public static void AssertFinds(Mutant bug, Action test) =>
-        Assert.IsAssignableFrom<Xunit.Sdk.XunitException>(InjectedBugs.Run(bug, () => Record.Exception(test)));
-
     public static SubmitCommand Submission(string json, JobTerms terms, string key = Key)
     {
         var plain = SealingCluster.Submission(key, json);

@@ -241,12 +241,4 @@ public sealed class KeyRuleTests
         Assert.InRange(bucket.Keys!.Of(place).Count, 0, 1);
         Assert.Equal(0, cluster.Nodes[0].History.PacksRead);
     }
-
-    [Fact]
-    public void Each_rule_has_a_test_that_finds_its_planted_bug()
-    {
-        AssertFinds(Mutant.JobsOfOneKeyOverlap, A_job_starts_when_the_one_before_it_has_ended);
-        AssertFinds(Mutant.LastArrivalKeepsKey, A_replacement_that_arrives_late_yields_to_the_later_one);
-        AssertFinds(Mutant.AnyOwnerServesKeys, Concurrent_callers_on_all_nodes_store_one_job);
-    }
 }

@@ -26,10 +26,6 @@ public sealed class WorkerJobTests
     }
 
     [Fact]
-    public void A_snooze_that_counts_as_a_failure_is_found() =>
-        AssertFinds(Mutant.SnoozeCountsAsFailure, Snoozes_leave_a_job_all_its_attempts);
-
-    [Fact]
     public void Each_final_failure_is_reported_once_also_across_a_restart()
     {
         var cluster = WithWorker();

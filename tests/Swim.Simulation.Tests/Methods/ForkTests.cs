@@ -13,7 +13,7 @@ namespace Swim.Simulation.Tests.Methods;
 [Trait("Speed", "Slow")]
 public sealed class ForkTests
 {
-    internal const string Halts = "ForksHalt";
+    private const string Halts = "ForksHalt";
 
     [Theory]
     [InlineData(false)]

@@ -20,7 +20,7 @@ internal sealed class MethodCluster
     public const int NoticeSeconds = 30;
 
     /// <summary>The name of the promise that <see cref="AssertWait"/> checks.</summary>
-    public const string Waits = "RunsWaitWithoutQuorum";
+    private const string Waits = "RunsWaitWithoutQuorum";
 
     private const int Orders = 4;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);

@@ -15,16 +15,6 @@ public sealed class CommandLineTests
         Assert.Equal((12, 3UL, 9UL, true), (line.Nodes, line.First, line.Last, line.Json));
     }
 
-    [Fact]
-    public void A_hunt_has_five_hundred_seeds_unless_others_are_named()
-    {
-        Assert.Equal((1UL, 500UL), Ends("--mutants", "--hunt"));
-        Assert.Equal((4UL, 9UL), Ends("--mutants", "--hunt", "--seeds", "4-9"));
-        Assert.Equal((7UL, 7UL), Ends("--mutant", "twowinners", "--hunt", "--seed", "7"));
-
-        static (ulong, ulong) Ends(params string[] arguments) => CommandLine.TryRead(arguments, out _) is { } line ? (line.First, line.Last) : default;
-    }
-
     [Theory]
     [InlineData("--mutant", "nothing")]
     [InlineData("--scenario", "nothing")]
@@ -50,7 +40,7 @@ public sealed class CommandLineTests
     [Fact]
     public void A_smaller_run_is_told_by_its_command()
     {
-        const string Command = "./scripts/sim.sh --scenario mixed --nodes 3 --seed 2 --plant TwoWinners --plan-nodes 7 --keep-faults none --keep-workflows 1,22 --heal-at 3.4 --shake 9";
+        const string Command = "./scripts/sim.sh --scenario mixed --nodes 3 --seed 2 --plan-nodes 7 --keep-faults none --keep-workflows 1,22 --heal-at 3.4 --shake 9";
         var line = CommandLine.TryRead(Command.Split(' ')[1..], out _);
         Assert.Equal(Command, line!.Spec(line.First).Command);
     }

@@ -7,12 +7,12 @@ namespace Swim.Simulation.Tests.Scenarios;
 /// <summary>Each entry of the two lists of scenarios runs once in a small cluster, so a new one needs no line here.</summary>
 public sealed class EveryScenarioTests
 {
-    // They take minutes even in a small cluster: scripts/sweeps.sh --release runs them.
-    private static readonly string[] BeforeRelease = ["rollouts-100", "split-48h", "cut-48h", "sweep-full"];
+    // They take minutes even in a small cluster: scripts/check.sh --experiments runs them.
+    private static readonly string[] Experiments = ["rollouts-100", "split-48h", "cut-48h", "sweep-full"];
 
-    public static TheoryData<string> OfNodes { get; } = [.. Scenario.All.Select(static one => one.Name).Except(BeforeRelease)];
+    public static TheoryData<string> OfNodes { get; } = [.. Scenario.All.Select(static one => one.Name).Except(Experiments)];
 
-    public static TheoryData<string> OfMembership { get; } = [.. FleetScenario.All.Select(static one => one.Name).Except(BeforeRelease)];
+    public static TheoryData<string> OfMembership { get; } = [.. FleetScenario.All.Select(static one => one.Name).Except(Experiments)];
 
     [Theory, MemberData(nameof(OfNodes))]
     public void Every_promise_holds_and_work_is_accepted(string name)

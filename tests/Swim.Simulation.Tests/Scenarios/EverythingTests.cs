@@ -1,13 +1,13 @@
-using Swim.Core.Primitives;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Reports;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Shrinking;
+using Swim.Simulation.Tests.Shrinking;
 using Xunit;
 
 namespace Swim.Simulation.Tests.Scenarios;
 
-/// <summary>The tools around the scenario. Its seeds run in scripts/sweeps.sh, and the faults that it found are planted bugs.</summary>
+/// <summary>The tools around the scenario. Its seeds run in scripts/sweeps.sh.</summary>
 public sealed class EverythingTests
 {
     [Fact]
@@ -46,9 +46,9 @@ public sealed class EverythingTests
     {
         var spec = new RunSpec(Scenario.Find("restart")!, 2, 0);
         var left = 50;
+        var failing = spec with { Scenario = NoCrashChecker.AddTo(spec.Scenario) };
 
-        var runs =
-            SeedHunt.Run(seed => spec with { Seed = seed, Bug = seed < 9 ? Mutant.None : Mutant.FlushWithoutSync }, 7, () => left-- > 0);
+        var runs = SeedHunt.Run(seed => (seed < 9 ? spec : failing) with { Seed = seed }, 7, () => left-- > 0);
 
         Assert.Equal([(7UL, true), (8UL, true), (9UL, false)], runs.Select(static run => (run.Spec.Seed, run.IsOk)));
     }

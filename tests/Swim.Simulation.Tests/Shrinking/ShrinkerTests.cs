@@ -1,4 +1,3 @@
-using Swim.Core.Primitives;
 using Swim.Simulation.Reports;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Shrinking;
@@ -6,10 +5,10 @@ using Xunit;
 
 namespace Swim.Simulation.Tests.Shrinking;
 
-/// <summary>A failing run, which a planted bug makes, becomes smaller and still fails.</summary>
+/// <summary>A failing run becomes smaller and still fails.</summary>
 public sealed class ShrinkerTests
 {
-    private static readonly RunSpec Whole = new(Scenario.Find("restart")!, 4, 2) { Bug = Mutant.PlansBeforeDependencies };
+    private static readonly RunSpec Whole = new(NoCrashChecker.AddTo(Scenario.Find("restart")!), 4, 2);
 
     [Fact]
     public void The_smaller_run_is_always_the_same_and_breaks_the_same_promise_when_its_command_is_typed()
@@ -22,16 +21,16 @@ public sealed class ShrinkerTests
         Assert.True(smallest.Spec.Nodes < first.Spec.Nodes, ShrinkReport.SizeOf(smallest));
         Assert.InRange(shrinker.Runs, 2, Shrinker.RunsMax);
         var typed = CommandLine.TryRead(smallest.Spec.Command.Split(' ')[1..], out _)!;
-        var again = ScenarioRunner.Run(typed.Spec(typed.First));
+        var again = ScenarioRunner.Run(typed.Spec(typed.First) with { Scenario = Whole.Scenario });
         Assert.Equal(smallest.TraceHash, again.TraceHash);
-        Assert.Contains("NoStartBeforeDepsSatisfied", again.Broken.Select(static broken => broken.Key));
+        Assert.Contains("NoCrash", again.Broken.Select(static broken => broken.Key));
         Assert.Equal(smallest.Spec.Command, new Shrinker(Whole).Shrink(out _).Spec.Command);
     }
 
     [Fact]
     public void A_run_that_holds_stays_as_it_is()
     {
-        var whole = Whole with { Bug = Mutant.None };
+        var whole = Whole with { Scenario = Scenario.Find("restart")! };
         var shrinker = new Shrinker(whole);
         Assert.True(shrinker.Shrink(out _).IsOk);
         Assert.Equal(1, shrinker.Runs);
@@ -43,7 +42,7 @@ public sealed class ShrinkerTests
         var run = ScenarioRunner.Run(Whole);
         var text = new StringWriter();
         TextReport.Write(text, run);
-        Assert.Contains("again: ./scripts/sim.sh --scenario restart --nodes 4 --seed 2 --plant PlansBeforeDependencies", text.ToString(), StringComparison.Ordinal);
+        Assert.Contains("again: ./scripts/sim.sh --scenario restart --nodes 4 --seed 2", text.ToString(), StringComparison.Ordinal);
         Assert.Contains("--shrink", text.ToString(), StringComparison.Ordinal);
         Assert.Contains("\"again\":\"./scripts/sim.sh --scenario restart --nodes 4 --seed 2", JsonReport.Line([run]), StringComparison.Ordinal);
         Assert.Contains("\"shrink\":\"./scripts/sim.sh --scenario restart --nodes 4 --seed 2", JsonReport.Line([run]), StringComparison.Ordinal);

@@ -57,7 +57,7 @@ internal sealed class ClusterOrigins(CellStore store)
     public static CellKey KeyOfJoin(int origins) => new(SystemCells.Id, CellKind.ClustersJoined, new Subkey((ulong)origins));
 
     /// <summary>True where a join may have brought work from before that time that some member has not received yet.</summary>
-    public bool HasJoinAfter(HlcTimestamp time) => (IsJoinUnrecorded || time < JoinedAt) && !InjectedBugs.Is(Mutant.MarkOutlivesJoin);
+    public bool HasJoinAfter(HlcTimestamp time) => IsJoinUnrecorded || time < JoinedAt;
 
     /// <summary>The bucket's low-water mark, or zero while it does not cover all that a join has brought.</summary>
     public HlcTimestamp FloorOf(Bucket bucket) => HasJoinAfter(bucket.Forgotten.Floor) ? HlcTimestamp.Zero : bucket.Forgotten.Floor;
@@ -85,7 +85,7 @@ internal sealed class ClusterOrigins(CellStore store)
             _digest = StableHash.Of(origin.Key.Subkey.A, _digest);
         }
 
-        _isOwnUnwritten = _own.Count > 0 && (!named.Overlaps(_own) || InjectedBugs.Is(Mutant.OldCopyIsAnotherCluster));
+        _isOwnUnwritten = _own.Count > 0 && !named.Overlaps(_own);
         _join = cells.LastOrDefault(static cell => cell.Key.Kind == CellKind.ClustersJoined);
     }
 }

@@ -31,8 +31,7 @@ internal sealed class Forgotten
         _tombstones.Count > 0 && _tombstones.TryGetValue(workflow, out var found) ? found.Cell : null;
 
     /// <summary>True for the tombstone of a child that was deleted before its top-level workflow was submitted again.</summary>
-    public static bool IsOfEarlierTree(Cell tombstone, HlcTimestamp rootCreated) =>
-        tombstone.Timestamp < rootCreated && !InjectedBugs.Is(Mutant.TombstoneBuriesLaterChild);
+    public static bool IsOfEarlierTree(Cell tombstone, HlcTimestamp rootCreated) => tombstone.Timestamp < rootCreated;
 
     /// <summary>The first workflow at a place that has a tombstone, or null.</summary>
     public WorkflowId? FirstAt(ulong place)

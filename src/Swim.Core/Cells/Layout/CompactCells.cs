@@ -1,6 +1,5 @@
 using System.Collections;
 using MessagePack;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
@@ -55,7 +54,7 @@ internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
         if (_open is not { } cells) return;
         _open = null;
         var payloadBytes = cells.Sum(static cell => cell.Payload.Length);
-        var isShared = payloadBytes >= cells.Count * SmallPayloadBytes && !InjectedBugs.Is(Mutant.PackIsHeldWhole);
+        var isShared = payloadBytes >= cells.Count * SmallPayloadBytes;
         var frame = isShared ? null : CellPayloads.Write((ref writer) => DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket, cells, null)));
         _runs.Add(new Run(isShared ? cells : null, frame));
         Bytes += frame?.Length ?? (payloadBytes + (cells.Count * CellBytes));

@@ -1,5 +1,3 @@
-using Swim.Core.Primitives;
-
 namespace Swim.Core.Cells;
 
 /// <summary>
@@ -14,7 +12,7 @@ internal sealed class Loans(Commons commons)
     public List<WorkflowCells> Lend(Bucket bucket, long leastBytes)
     {
         var unsealed = bucket.Workflows.Where(workflow => !bucket.IsLoaded(workflow.Id.Place));
-        if (unsealed.Sum(static workflow => workflow.HeldBytes) < leastBytes || InjectedBugs.Is(Mutant.SharedPayloadsAreNotCounted)) return [];
+        if (unsealed.Sum(static workflow => workflow.HeldBytes) < leastBytes) return [];
         var loan = unsealed.ToList();
         foreach (var workflow in loan) _lent[workflow] = (_lent.GetValueOrDefault(workflow).Count + 1, 0);
         return loan;

@@ -1,6 +1,5 @@
 using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
@@ -18,7 +17,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     {
         var spot = cells.Locate(kind, subkey);
         var old = cells.At(spot);
-        return old is not null && Keeps(old, write) ? null : new CellChange(spot, old);
+        return old is not null && Compare(old, write) >= 0 ? null : new CellChange(spot, old);
     }
 
     /// <summary>The order of two writes under one key: timestamp, node, dot, bytes.</summary>
@@ -46,12 +45,5 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
         if (order == 0) return one.Node.CompareTo(other.Node);
         // A submission made twice counts from the first.
         return one.Key.Kind == CellKind.Definition ? -order : order;
-    }
-
-    private static bool Keeps(Cell old, Cell write)
-    {
-        if (InjectedBugs.Is(Mutant.LastArrivalWins)) return old.SameAs(write);
-        if (InjectedBugs.Is(Mutant.TwoWinners) && write.Key.Kind == CellKind.Status && old.Status.Rank == 2) return true;
-        return Compare(old, write) >= 0;
     }
 }

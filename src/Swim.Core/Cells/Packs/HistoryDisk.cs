@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using MessagePack;
-using Swim.Core.Primitives;
 using Swim.Core.Storage;
 
 namespace Swim.Core.Cells.Packs;
@@ -66,8 +65,7 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         Scan(address, (cells, bytes) => PackFound.Of(address, cells, bytes, isWanted, roomBytes));
 
     /// <summary>Null where the pack cannot be read. It is never in memory as a whole.</summary>
-    internal PackOutline? ReadOutline(PackAddress address) =>
-        InjectedBugs.Is(Mutant.RecountHoldsPacks) ? ReadPack(address)?.Outline : Scan(address, static (cells, _) => PackOutline.Of(cells));
+    internal PackOutline? ReadOutline(PackAddress address) => Scan(address, static (cells, _) => PackOutline.Of(cells));
 
     /// <summary>
     /// Null where the pack cannot be read. <paramref name="take"/> gets its size, and its cells as they come from the disk. It may go

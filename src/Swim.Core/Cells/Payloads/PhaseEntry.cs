@@ -20,9 +20,7 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
     public Subkey Key => new((ulong)Generation, (ulong)Phase, (ulong)Cause);
 
     /// <summary>The greatest counts. No retry on the other side of a partition may ship an order that was refunded.</summary>
-    public (int Round, Subkey Key) Rank => Phase == WorkflowPhase.RollingBack && !InjectedBugs.Is(Mutant.RetryOutranksRollback)
-        ? (1, Key with { A = 0 })
-        : (0, Key);
+    public (int Round, Subkey Key) Rank => Phase == WorkflowPhase.RollingBack ? (1, Key with { A = 0 }) : (0, Key);
 
     public static PhaseEntry Read(Cell cell, ref MessagePackReader reader)
     {

@@ -1,5 +1,3 @@
-using Swim.Core.Primitives;
-
 namespace Swim.Core.Cells;
 
 /// <summary>What this node wrote in one bucket for one record: of each cell the write that stands.</summary>
@@ -22,7 +20,7 @@ internal sealed class OwnWrites
         if (_from == 0) _from = cell.Dot.Seq;
         _to = cell.Dot.Seq;
         _bytes += DeltaFrame.BytesOf(cell);
-        if (IsLogged(cell)) _cells.Add(cell);
+        _cells.Add(cell);
     }
 
     /// <summary>
@@ -67,6 +65,4 @@ internal sealed class OwnWrites
     }
 
     private static DeltaFrame Part(int bucket, ulong writerId, ulong from, ulong to, List<Cell> cells) => new(bucket, writerId, from, to, [.. cells.OrderBy(static cell => cell.Key)], null);
-
-    private static bool IsLogged(Cell cell) => cell.Key.Kind != CellKind.Result || !InjectedBugs.Is(Mutant.ResultLost);
 }

@@ -1,5 +1,3 @@
-using Swim.Core.Primitives;
-
 namespace Swim.Core.Cells;
 
 /// <summary>Whether another node has told of writes of this node that this node knows nothing of: its disk is older than it was.</summary>
@@ -15,7 +13,7 @@ internal sealed class RollbackWatch
     /// <summary>True once after such a frame.</summary>
     public bool Take()
     {
-        var isSeen = _isSeen && !InjectedBugs.Is(Mutant.RollbackUnseen) && !InjectedBugs.Is(Mutant.DotsBeginAnew);
+        var isSeen = _isSeen;
         _isSeen = false;
         return isSeen;
     }

@@ -200,7 +200,6 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         var stands = result.Kind == AttemptOutcomeKind.Succeeded && attempt.Verdict is not { Failure.Retryable: false }
             && !(attempt.IsOverdue(call.Now) && attempt.KeepsKey(call.Now));
         End(call, attempt, stands ? said : attempt.Verdict ?? said, result);
-        if (InjectedBugs.Is(Mutant.ResultReleasedEarly)) Release(call, attempt);
     }
 
     private void End(ExecutorCall call, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) how, ResultInput? result)

@@ -110,7 +110,7 @@ internal sealed class WorkerTable
         // Handlers in this process are there as long as it is, however busy.
         if (!worker.IsInProcess || !worker.IsConnected) worker.Silent += length;
         Groups.Refresh(call, worker);
-        if (worker.Silent >= WorkerTiming.Lease && !InjectedBugs.Is(Mutant.WorkerLeaseEndless)) Dismiss(call, worker, Unheard);
+        if (worker.Silent >= WorkerTiming.Lease) Dismiss(call, worker, Unheard);
         else if (IsDraining && !worker.IsInProcess && worker.Attempts.Count == 0) Dismiss(call, worker, Draining);
         else if (isPingDue && worker.IsConnected) call.Outbox.Add(new PingWorker(worker.Connection, worker.IsDraining));
     }
@@ -175,7 +175,7 @@ internal sealed class WorkerTable
     private void Remove(ExecutorCall call, Worker worker)
     {
         // A handler may ignore its cancel, and a process may be killed before it has reported. Neither makes a crash of a stop.
-        if ((worker.IsDraining || IsDraining) && !InjectedBugs.Is(Mutant.OrderlyStopCounts))
+        if (worker.IsDraining || IsDraining)
         {
             foreach (var attempt in worker.Attempts.Values) Attempts.TryStop(call, attempt.Id, Losses.Stop);
         }

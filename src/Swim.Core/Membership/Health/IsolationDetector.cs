@@ -18,7 +18,7 @@ internal sealed class IsolationDetector(Roster roster, SwimOptions options, Loop
 
     /// <summary>True while the silence of others is held against this node.</summary>
     public bool IsDeaf(Now now) =>
-        !InjectedBugs.Is(Mutant.DeafAccuses) && _deafSinceTicks == roster.Traffic.LatestTicks && now.Since(roster.Traffic.LatestTicks) <= options.DeafnessMax;
+        _deafSinceTicks == roster.Traffic.LatestTicks && now.Since(roster.Traffic.LatestTicks) <= options.DeafnessMax;
 
     /// <summary>A member answered over gRPC: where UDP is blocked, silent helpers prove nothing.</summary>
     public void OnStreamAnswer(Now now) => _streamTicks = now.Ticks;

@@ -27,5 +27,5 @@ internal sealed class LoopWatch(TimeSpan tolerance)
     public void Interrupt(Now now) => _lateAt = now.Ticks;
 
     /// <summary>True when the loop stood still at some time since <paramref name="ticks"/>: what was seen since then proves nothing.</summary>
-    public bool WasInterruptedSince(long ticks) => !InjectedBugs.Is(Mutant.StandstillUnseen) && _lateAt > ticks;
+    public bool WasInterruptedSince(long ticks) => _lateAt > ticks;
 }

@@ -159,7 +159,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     /// <summary>The suspicion timer <paramref name="timer"/> came back: the member is dead, unless the timer is stale.</summary>
     public void OnSuspicionTimer(NodeTimer timer, Now now, Outbox outbox)
     {
-        if (InjectedBugs.Is(Mutant.SuspicionEndless) || Table.Find(new NodeId(timer.Subject)) is not { State: MemberState.Suspect } known) return;
+        if (Table.Find(new NodeId(timer.Subject)) is not { State: MemberState.Suspect } known) return;
         if (!_suspicions.HasRunOut(timer, LiveCount, Traffic.LastHeard(known.Id), IsolationDetector.IsDeaf(now), now, outbox, out var doubt)) TellDoubt(known, doubt, outbox);
         else Accept(known with { State = MemberState.Dead }, RecordSource.Gossip, now, outbox);
     }
@@ -226,7 +226,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         }
 
         var relation = Table.Compare(view);
-        if (relation is Relation.Same or Relation.Older || InjectedBugs.Is(Mutant.NoRefutation)) return relation;
+        if (relation is Relation.Same or Relation.Older) return relation;
         if (IsOtherProcess(view, out var other))
         {
             _conflicts.Note(own.Id, own.Meta, other, now, outbox);

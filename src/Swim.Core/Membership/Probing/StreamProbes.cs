@@ -23,7 +23,6 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
     /// <summary>Pings the target of a probe over gRPC.</summary>
     public void Ping(ulong seq, MemberRecord target, Outbox outbox)
     {
-        if (InjectedBugs.Is(Mutant.NoStreamProbes)) return;
         var peer = PeerOf(target.Id);
         (peer.FormerSeq, peer.AskedSeq) = (peer.AskedSeq, seq);
         outbox.Add(new SendStreamPing(target.Meta.GrpcAddress, seq, packets.OfStream(target, SwimMessageKind.Ping, seq, target.Id, withOwn: true, tellIt: false)));

@@ -20,7 +20,7 @@ internal sealed class Founding(Roster roster, Exchange exchange, MembershipSetup
     {
         if (setup.InitialMembers == 0 || setup.Seeds.Count == 0 || exchange.HasMetReadyMember) return true;
         _sinceTicks ??= now.Ticks;
-        return KnowsAllListed() || now.Since(_sinceTicks.Value) >= Patience || InjectedBugs.Is(Mutant.NewPodsServeAtOnce);
+        return KnowsAllListed() || now.Since(_sinceTicks.Value) >= Patience;
     }
 
     /// <summary>Names that have never resolved list nobody.</summary>

@@ -41,7 +41,6 @@ internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
     /// </summary>
     public TimeSpan SuspicionMin(int members, Now now)
     {
-        if (InjectedBugs.Is(Mutant.SuspicionWithoutRefutation)) return options.ProbeTimeoutMin;
         var unmeasured = options.SuspicionTimeout(members);
         if (!options.LearnsTimeouts || IsOld(now) || loss.PerMille > options.LossPerMilleHigh || Longest() is not { } longest) return unmeasured;
         var (measured, least) = (RoundTrip(longest), Least(members));

@@ -76,8 +76,6 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
     /// </summary>
     public bool IsLost(ClaimWatch claim)
     {
-        if (InjectedBugs.Is(Mutant.LostClaimKept)) return false;
-        if (InjectedBugs.Is(Mutant.SilenceIsLoss) && call.Now.Since(claim.HeardTicks) >= call.Settings.Lease) return true;
         if (IsAwaitedElsewhere(claim)) return false;
         var isOver = call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || call.Placement.HasLeft(claim.Executor) || call.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
         isOver |= IsOfFormerCluster(claim);
@@ -90,8 +88,7 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
 
     // Whatever became of its node, a worker has its lease to show up at another.
     private bool IsAwaitedElsewhere(ClaimWatch claim) =>
-        claim.MayMove && claim.Unanswered * call.Settings.DispatchResend < WorkerTiming.Lease
-            && !InjectedBugs.Is(Mutant.WorkerLostWithNode);
+        claim.MayMove && claim.Unanswered * call.Settings.DispatchResend < WorkerTiming.Lease;
 
     // Without a new lease it has stopped by itself.
     private TimeSpan PatienceWith(ClaimWatch claim) => claim is { Ballot: not null, MayRunAgain: true } ? call.Settings.Lease : call.Settings.AnswerPatience;

@@ -87,11 +87,10 @@ internal sealed class ClaimGrants(
             return true;
         }
 
-        var isPaused = cells.IsPaused && !(cells.Lineage is not null && InjectedBugs.Is(Mutant.ChildrenIgnorePause));
-        if (!isPaused && !store.System.Pause.IsOn && !claims.Firm.HoldsBack(cells)) return false;
+        if (!cells.IsPaused && !store.System.Pause.IsOn && !claims.Firm.HoldsBack(cells)) return false;
         waiting.Leave(new TaskRef(cells.Id, task.Index));
         majority.Forget(cells.Id, task.Index);
-        if (isPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
+        if (cells.IsPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         return true;
     }
 

@@ -25,7 +25,7 @@ internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter wr
 
         if (claims.Find(attempt) is not { } claim || !Names(status, attempt)) return false;
         var hasMoved = (status.Detail.Executor, status.Detail.ExecutorEpoch) != (executor, epoch);
-        if (hasMoved && !InjectedBugs.Is(Mutant.ClaimStaysBehind)) Move(cells, attempt, status, executor, epoch);
+        if (hasMoved) Move(cells, attempt, status, executor, epoch);
         claims.Watch(attempt, cells.StatusOf(attempt.Task)!);
         if (claim.Executor == executor) claims.OnHeard(attempt, claim);
         TellOfKey(cells, attempt, claim);

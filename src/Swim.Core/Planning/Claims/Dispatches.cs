@@ -36,7 +36,7 @@ internal static class Dispatches
 
     private static WorkerTerms TermsOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot)
     {
-        var checkpoint = InjectedBugs.Is(Mutant.CheckpointNotPassedOn) ? null : CheckpointOf(cells, task, attempt);
+        var checkpoint = CheckpointOf(cells, task, attempt);
         var trace = TraceOf(cells);
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default)
         {

@@ -77,7 +77,7 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
 
     private bool MayGoOn(WorkflowCells cells)
     {
-        if (!memory.CanEmptyItself(cells.Bucket) || InjectedBugs.Is(Mutant.FullNodeStartsNothing)) return false;
+        if (!memory.CanEmptyItself(cells.Bucket)) return false;
         if (IsLeaderActive()) return _leader == cells.RootId;
         if (_line.Count > 0 && _line.Min.Created < CreatedOf(cells) && IsFirstInLineFree()) return false;
         return MayLead(cells);
@@ -92,5 +92,5 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     // What the last ones have added has to leave first. If they wait instead, it may be for another one, which then goes on.
     private bool MayLead(WorkflowCells cells) => _leader == cells.RootId || memory.Overdraft.Bytes < store.Commons.Shares.OfOverdraft
         || (call.Now.Since(_activeTicks) >= SealingTime && !memory.IsBeingEmptied(cells.Bucket)
-            && (HasBegun(cells) || (memory.WhyNotGrow(cells.Bucket, 0) is null && !InjectedBugs.Is(Mutant.ParkedWorkflowsHoldAll))));
+            && (HasBegun(cells) || memory.WhyNotGrow(cells.Bucket, 0) is null));
 }

@@ -36,9 +36,8 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
         if (!TryGrow(parent.Root!, tasks)) return TooLarge(tasks);
         if (writes.Memory.FailureOf(parent, definition.Length + input.Json.Length + (tasks * HeldMemory.OfTask)) is { } full) return full;
         var lineage = InSaga(LineageOf(scope, round, input.Source), parent, body).Encode();
-        var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;
-        var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
-        var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(salt, content));
+        var content = WorkflowId.FromRandom(0, definition, input.Json).Content;
+        var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(lineage, content));
         writes.DropEarlierUse(id, lineage);
         controls.Begin(scope, new FollowedChild(id, round), given);
         if (parent.Relative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input.Json, lineage);

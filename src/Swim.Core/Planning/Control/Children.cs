@@ -32,8 +32,7 @@ internal sealed class Children(
         if (run.Stops(run.Definition.Tasks[lineage.Task]))
             Stop(child, parent.Cause == StopCause.NotNeeded ? StopCause.NotNeeded : StopCause.Cancelled, default);
         else if (followed != child.Id && !IsBeaten(child, lineage, parent.StatusOf(lineage.Task))) return false;
-        else if (followed != child.Id && !InjectedBugs.Is(Mutant.SupersededChildRunsOn))
-            Stop(child, StopCause.Superseded, followed ?? default);
+        else if (followed != child.Id) Stop(child, StopCause.Superseded, followed ?? default);
         return true;
     }
 
@@ -83,7 +82,7 @@ internal sealed class Children(
 
     private void Stop(WorkflowCells child, StopCause cause, WorkflowId by)
     {
-        if (child.Phase == WorkflowPhase.Active && !InjectedBugs.Is(Mutant.ChildOutlivesCancel)) writes.WriteStop(child, cause, by);
+        if (child.Phase == WorkflowPhase.Active) writes.WriteStop(child, cause, by);
     }
 
     // A third side took the child for superseded. Its tasks keep their idempotency keys.

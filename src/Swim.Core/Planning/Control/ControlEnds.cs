@@ -64,7 +64,7 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
 
     private bool Correct(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
     {
-        if (cells.WinnerOf(task.Index) is not { } cell || InjectedBugs.Is(Mutant.ChildResultsStay)) return true;
+        if (cells.WinnerOf(task.Index) is not { } cell) return true;
         if (Generations.HasFinalResult(cells, task)) return true;
         var result = RunPayloads.Result(cell);
         if (end.Failure is null && result.Hash == Blob.FingerprintOf(end.Json)) return true;

@@ -115,7 +115,7 @@ internal sealed class ControlFlow
         _store.Budget.Spend(CallBudget.OfEvaluation);
         var (values, scope) = (new FlowValues(), new ValueScope(cells, task.Index) { Generation = generation });
         if (values.Holds("when", when, scope) && values.Failure is null) return true;
-        if (values.Failure is { } failure && !InjectedBugs.Is(Mutant.FailedConditionIsFalse)) _ends.Refuse(scope, failure);
+        if (values.Failure is { } failure) _ends.Refuse(scope, failure);
         else _writes.Write(new CellKey(cells.Id, CellKind.ConditionFalse, cells.Run!.ConditionKey(task)), CellPayloads.Empty);
         return false;
     }
@@ -142,7 +142,7 @@ internal sealed class ControlFlow
     {
         var leftMs = (long)timeout.TotalMilliseconds - AgeMs(cells);
         if (leftMs > 0) Agenda.After(leftMs, cells.Id);
-        else if (!InjectedBugs.Is(Mutant.TimeoutForgotten)) _writes.WriteStop(cells, StopCause.Timeout);
+        else _writes.WriteStop(cells, StopCause.Timeout);
     }
 
     // A stamp in the future tells no age. The time since this planner first saw that stamp is never too long.
@@ -177,7 +177,7 @@ internal sealed class ControlFlow
     // A merge can open a child of a workflow that has ended. That workflow is not shown as paused, so nobody would resume it.
     private void LiftPauseOfEnded(WorkflowCells root)
     {
-        if (root.IsOpen || InjectedBugs.Is(Mutant.PauseOutlastsWorkflow)) return;
+        if (root.IsOpen) return;
         if (root.Run is not { HasMemory: true } run || !run.Memory.Paused.Any(id => root.Relative(id)?.IsOpen == true)) return;
         _writes.Write(new CellKey(root.Id, CellKind.Paused, default), CellPayloads.Write(static (ref writer) => writer.Write(false)));
         Agenda.Soon(root.Id);

@@ -26,8 +26,7 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
     public void Activate(WorkflowCells cells)
     {
         var entry = new PhaseEntry(cells.Generation + 1, WorkflowPhase.Active, StopCause.None) { Outer = cells.Parent?.Generation ?? 0 };
-        if (!InjectedBugs.Is(Mutant.RetryStaysCancelled))
-            writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+        writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
     public static int DepthOf(WorkflowCells cells) => cells.Parent is { } parent ? 1 + DepthOf(parent) : 0;

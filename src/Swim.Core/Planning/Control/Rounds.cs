@@ -18,7 +18,7 @@ internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
     /// </summary>
     public bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus round, Func<FlowValues, DocumentNode> output)
     {
-        if (task.Flow.Until is not { } until || InjectedBugs.Is(Mutant.FirstRoundIsLast)) return true;
+        if (task.Flow.Until is not { } until) return true;
         if (!cells.Run!.Rules.HasValues(task)) return null;
         var values = new FlowValues();
         // The correction of a child's result is a generation, but no round.
@@ -36,7 +36,7 @@ internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
     /// <summary>A success that comes late stands against a later round, and against a retry with the same key.</summary>
     public void KeepSuccess(WorkflowCells cells, TaskDefinition task)
     {
-        if (cells.StatusOf(task.Index) is not { State: not TaskState.Succeeded } status || InjectedBugs.Is(Mutant.LaterRoundWins)) return;
+        if (cells.StatusOf(task.Index) is not { State: not TaskState.Succeeded } status) return;
         // A result does not say which child gave it. Where it must follow one, a new child runs with the same keys.
         if (task.Flow.Body is not null && !Generations.HasFinalResult(cells, task)) return;
         if (cells.ResultsOf(task.Index).Min(RunOrder.OfResults) is not { } cell || RunPayloads.Result(cell) is not { } result) return;

@@ -31,7 +31,7 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
     {
         var isOpen = !status.State.IsTerminal();
         if (isOpen && cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
-        else if (status.State == TaskState.Cancelled || (!isOpen && InjectedBugs.Is(Mutant.TimeoutBeatsEvent))) return;
+        else if (status.State == TaskState.Cancelled) return;
         else if (!task.Arguments.ContainsKey("event")) AwaitDeadline(cells, task, status, wait, new ControlEnd([.. "null"u8]));
         else if (Events.NameOf(cells, task, status) is { } name) Listen(cells, task, status, wait, name);
         else if (isOpen) agenda.Later(cells.Id, task.Index);

@@ -77,10 +77,10 @@ internal sealed class Offers
             from offer in meeting
             let node = offer.Source.Executor
             let distance = wish.Home is { } home ? _placement.Between(home, node) : Locality.Node
-            where distance <= wish.Locality || InjectedBugs.Is(Mutant.LocalityIgnored)
+            where distance <= wish.Locality
             let tier = (liked.Count(word => !Has(offer, word)) * ((int)Locality.Any + 1)) + (int)distance
             orderby tier, avoided.Contains(offer), _placement.Between(_placement.Self, node), Distances.StepOf(node)
-            select (offer, InjectedBugs.Is(Mutant.StealsFromAfar) ? 0 : tier));
+            select (offer, tier));
     }
 
     /// <summary>A task with that wish had that turn. Now and then, what was learned changes whom its like asks first.</summary>

@@ -30,7 +30,7 @@ internal sealed class Preemptions(ReplicaCall call, SlotQueue queue, Demands dem
         }
 
         var lanes = queue.Lines.SelectMany(Entitled);
-        foreach (var entry in lanes.OrderBy(RightOf).SelectMany(Ask).ToList())
+        foreach (var entry in lanes.OrderBy(static lane => lane.Precedence.Priority).SelectMany(Ask).ToList())
             queue.Enter(entry.Item, entry.Line.Key, entry.Precedence with { Priority = Priority.Critical });
     }
 
@@ -41,14 +41,11 @@ internal sealed class Preemptions(ReplicaCall call, SlotQueue queue, Demands dem
         _unsent.Clear();
     }
 
-    private static Priority RightOf(SlotQueue.Lane lane) =>
-        InjectedBugs.Is(Mutant.PreemptsByAge) ? lane.Order.Priority : lane.Precedence.Priority;
-
     private IEnumerable<SlotQueue.Lane> Entitled(SlotQueue.Line line)
     {
         if (demands.SearchOf(line) is not { IsWide: true } search) return [];
         var lowest = search.Asked.Select(static offer => offer.Account.Load.Lowest).DefaultIfEmpty().Max();
-        return lowest > Priority.Critical && search.ExpectsNothing(call.Now) ? line.Lanes.Where(lane => RightOf(lane) < lowest) : [];
+        return lowest > Priority.Critical && search.ExpectsNothing(call.Now) ? line.Lanes.Where(lane => lane.Precedence.Priority < lowest) : [];
     }
 
     private IEnumerable<SlotQueue.Entry> Ask(SlotQueue.Lane lane) =>
@@ -56,7 +53,7 @@ internal sealed class Preemptions(ReplicaCall call, SlotQueue queue, Demands dem
 
     private bool TryAsk(SlotQueue.Entry entry)
     {
-        var priority = RightOf(entry.Lane);
+        var priority = entry.Lane.Precedence.Priority;
         var able = demands.SearchOf(entry.Line).Asked.Where(offer => offer.Account.Load.YieldsTo(priority));
         if (able.MaxBy(static offer => offer.Account.Load.Lowest) is not { Account: var account, Source: var source }) return false;
         account.Load = account.Load with { Preemptible = account.Load.Preemptible - 1, IsPreempting = true };

@@ -28,9 +28,8 @@ internal sealed class Search(SlotQueue.Line line, Candidates candidates, Distanc
     public ReadOnlySpan<(Offer Offer, int Tier)> Widen(Now now)
     {
         var (all, before) = (candidates.All, _asked);
-        while (!IsWide && (Exceeds(now, _asked, int.MaxValue) || InjectedBugs.Is(Mutant.AsksEverybody)))
+        while (!IsWide && Exceeds(now, _asked, int.MaxValue))
         {
-            if (_asked > 0 && InjectedBugs.Is(Mutant.NoStealing)) break;
             if (all[_asked].Tier != all[_tierFrom].Tier) _tierFrom = _asked;
             var end = _asked == 0 ? First : _tierFrom + Math.Max(OfTierFirst, (_asked - _tierFrom) * WidenBy);
             while (_asked < end && !IsWide && all[_asked].Tier == all[_tierFrom].Tier) _asked++;

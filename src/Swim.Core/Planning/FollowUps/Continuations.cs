@@ -25,7 +25,7 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
     public void OnChanged(WorkflowId parent)
     {
         if (_byParent.Count == 0 || !_byParent.TryGetValue(parent, out var entry)) return;
-        if (store.Find(parent)?.Run?.Outcome == entry.Seen || InjectedBugs.Is(Mutant.ParentWakesNobody)) return;
+        if (store.Find(parent)?.Run?.Outcome == entry.Seen) return;
         _byParent.Remove(parent);
         foreach (var id in entry.Waiting) agenda.Soon(id);
     }

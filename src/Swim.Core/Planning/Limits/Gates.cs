@@ -55,7 +55,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         _trials.Hold(cells, task);
         if (!IsLimited(cells, task)) return;
         var known = Find(new TaskRef(cells.Id, task.Index), generation, attempt);
-        if (known is { HasStarted: true } || (known is null && InjectedBugs.Is(Mutant.TakeoverForgetsLimits))) return;
+        if (known is { HasStarted: true }) return;
         var passage = known ?? Open(cells, new TaskTerms(cells, task, call.Now), generation, attempt);
         (passage.HasStarted, passage.HasPlace) = (true, true);
         if (LimitOf(cells) is var (owner, max)) _places.Force(passage, owner, max);

@@ -37,7 +37,7 @@ internal sealed class PermitBook(ReplicaCall call)
     public void Hold(Permit permit)
     {
         _unsent.Add(permit.Ask = permit.Ask with { Step = PermitStep.Hold, Left = permit.Limit.Period });
-        if (!permit.Limit.IsRate || InjectedBugs.Is(Mutant.RateFreedAtEnd)) return;
+        if (!permit.Limit.IsRate) return;
         _open.Remove(permit.Ask.Id.Ticket);
         _starts[permit.Ask.Id.Ticket] = new Start(permit.Ask, call.Now.Ticks);
     }
@@ -96,7 +96,7 @@ internal sealed class PermitBook(ReplicaCall call)
     private void Repeat(Permit permit)
     {
         var isWanted = permit.Ask.Step == PermitStep.Want;
-        if (isWanted || !InjectedBugs.Is(Mutant.PermitNotRenewed)) _unsent.Add(permit.Ask);
+        _unsent.Add(permit.Ask);
         _renewals.Enqueue(permit.Ask.Id.Ticket, call.Now.After(isWanted && _open.Count > FewMax ? Seldom * RenewPeriod : RenewPeriod));
     }
 

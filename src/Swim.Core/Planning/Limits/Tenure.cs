@@ -1,5 +1,4 @@
 using Swim.Core.Ownership;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
 namespace Swim.Core.Planning.Limits;
@@ -34,7 +33,7 @@ internal sealed class Tenure(ReplicaCall call)
     public long? GrantsFrom(LimitKey key)
     {
         if (key.OwnerIn(call.Placement) != call.Self) return null;
-        if (!call.Placement.OtherHolders.Any() || InjectedBugs.Is(Mutant.NewOwnerGrantsAtOnce)) return long.MinValue;
+        if (!call.Placement.OtherHolders.Any()) return long.MinValue;
         return _former.Where(one => key.OwnerIn(one.Placement) != call.Self).Select(static one => one.UntilTicks)
             .Append(DeafUntilTicks).Max();
     }

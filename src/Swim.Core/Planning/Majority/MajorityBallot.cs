@@ -47,7 +47,7 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     public void Begin(ulong round, Placement placement, long ticks)
     {
         (Round, AskedTicks) = (round, ticks);
-        Counted = InjectedBugs.Is(Mutant.StandInVotes) ? placement.ActingOwners(Buckets.BucketOf(attempt.Workflow.Place)) : CountedOf(voters, placement);
+        Counted = CountedOf(voters, placement);
         _granted.Clear();
         _refused.Clear();
     }

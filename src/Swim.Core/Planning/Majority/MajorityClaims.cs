@@ -60,7 +60,6 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
     {
         var counted = MajorityBallot.CountedOf(cells.Submission!.Voters, call.Placement);
         if (counted.Length > 0 && counted.Count(voter => !call.Placement.IsDown(voter)) >= MajorityBallot.NeededOf(counted.Length)) return true;
-        if (InjectedBugs.Is(Mutant.StandInVotes)) return true;
         var claim = Open((cells.Id, task), generation, number);
         (claim.Phase, claim.Ballot, claim.RetryTicks) = (MajorityPhase.Waiting, null, call.Now.After(MajorityTiming.RetryMax));
         return false;
@@ -165,7 +164,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
     private void SendDurable(AttemptId attempt)
     {
         var (seq, slot, dispatch) = _undurable[attempt];
-        if (!InjectedBugs.Is(Mutant.ClaimBeforeDurable) && !IsOnMost(attempt.Workflow, seq)) return;
+        if (!IsOnMost(attempt.Workflow, seq)) return;
         if (claims.Find(attempt) is not { } claim || call.Now.WallMs >= dispatch.LeaseUntilUnixMs)
         {
             Drop(attempt);

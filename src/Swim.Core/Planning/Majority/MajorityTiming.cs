@@ -1,5 +1,4 @@
 using Swim.Core.Clocks;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Majority;
 
@@ -30,5 +29,5 @@ internal static class MajorityTiming
 
     /// <summary>The wall time at which an executor has to stop an attempt whose last won round has that stamp.</summary>
     public static long UntilMs(ulong round, TimeSpan lease) =>
-        new HlcTimestamp(round).PhysicalMs + (long)lease.TotalMilliseconds - StopMs - (InjectedBugs.Is(Mutant.LeaseWithoutAllowance) ? 0 : SkewMs);
+        new HlcTimestamp(round).PhysicalMs + (long)lease.TotalMilliseconds - StopMs - SkewMs;
 }

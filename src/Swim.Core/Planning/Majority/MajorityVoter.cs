@@ -109,25 +109,25 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
     {
         var attempt = asked.Attempt;
         var cells = store.Find(attempt.Workflow);
-        var isVoter = asked.Voters.Contains(call.Self) || InjectedBugs.Is(Mutant.StandInVotes);
+        var isVoter = asked.Voters.Contains(call.Self);
         if (!isVoter || IsOtherSubmission(asked, cells) || LeftOut(asked) is not { } leftOut) return new LeaseVote(attempt, VoteVerdict.OtherVoters, 0, 0);
         if (LeftOf(Math.Max(MovedTicks(asked.Voters), StrangersTicks(leftOut))) is > 0 and var settling) return new LeaseVote(attempt, VoteVerdict.Settling, 0, settling);
         if (!IsNewborn(cells) && LeftOf(_started.Ticks) is > 0 and var restarted) return new LeaseVote(attempt, VoteVerdict.Restarted, 0, restarted);
         if (cells is not null && IsOutdated(cells, asked)) return new LeaseVote(attempt, VoteVerdict.Outdated, 0, 0);
         var isNew = !_leases.TryGetValue((attempt.Workflow, attempt.Task, attempt.Generation), out var lease);
         if (isNew) return _leases.Count < LeasesMax ? null : new LeaseVote(attempt, VoteVerdict.Full, 0, 0);
-        var isFree = lease.Token == attempt.Token || lease.UntilTicks <= call.Now.Ticks || asked.Ended.Contains(lease.Token) || InjectedBugs.Is(Mutant.VotesTwice);
+        var isFree = lease.Token == attempt.Token || lease.UntilTicks <= call.Now.Ticks || asked.Ended.Contains(lease.Token);
         return isFree ? null : new LeaseVote(attempt, VoteVerdict.Held, lease.Token, Math.Max(1, (lease.UntilTicks - call.Now.Ticks) / Now.TicksPerMs));
     }
 
     private static bool IsOtherSubmission(AskedLease asked, WorkflowCells? cells) =>
-        !InjectedBugs.Is(Mutant.StandInVotes) && cells?.Submission is { } submission && !submission.Voters.SequenceEqual(asked.Voters);
+        cells?.Submission is { } submission && !submission.Voters.SequenceEqual(asked.Voters);
 
     // The voters that the asker does not count and this node does; null where one of them is a member. Those that left are forgotten in time, by one node sooner than by another, and then count
     // again. They do not vote, so that harms nobody: any two majorities have one in common of those that are left, whoever else is counted.
     private List<NodeId>? LeftOut(AskedLease asked)
     {
-        if (CountingOf(call.Placement, asked.Voters) == asked.Counting || InjectedBugs.Is(Mutant.StandInVotes)) return [];
+        if (CountingOf(call.Placement, asked.Voters) == asked.Counting) return [];
         var gone = asked.Voters.Where(voter => call.Placement.Find(voter) is null or { State: MemberState.Left }).Take(GoneMax + 1).ToList();
         for (var set = 0; gone.Count <= GoneMax && set < 1 << gone.Count; set++)
         {
@@ -166,7 +166,7 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
     // Submitted in this life of the voter, whatever the submitter's clock, or there was no earlier one: none can have voted on it. By the others' clocks: one that
     // is far behind would take everything for newer than its start.
     private bool IsNewborn(WorkflowCells? cells) =>
-        _isFirstLife || InjectedBugs.Is(Mutant.VoteForgotten) || (clock.IsJudged && cells?.Created.PhysicalMs > StartedMs + MajorityTiming.SkewMs);
+        _isFirstLife || (clock.IsJudged && cells?.Created.PhysicalMs > StartedMs + MajorityTiming.SkewMs);
 
     private long StartedMs => clock.SharedNow.WallMs - (long)call.Now.Since(_started.Ticks).TotalMilliseconds;
 

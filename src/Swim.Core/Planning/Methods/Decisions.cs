@@ -45,7 +45,7 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         var method = root.Method!;
         var attempt = ended.Attempt;
         root.Run!.Touch(attempt.Task);
-        if (method.Asked is { } asked && (asked.Attempt == attempt || InjectedBugs.Is(Mutant.StaleAnswerCounts))
+        if (method.Asked is { } asked && asked.Attempt == attempt
             && proposer.FindOpen(root) is { TailSerial: null } lead && lead.Term == asked.Term)
         {
             method.Asked = null;
@@ -71,10 +71,9 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         var root = lead.Root;
         var journal = root.Method!.Journal;
         var goesBack = journal.End is not null && MethodRetry.WhyNot(root) is null;
-        var children = goesBack && !InjectedBugs.Is(Mutant.RetryReopensNoStep) ? MethodRetry.ChildrenToReopen(root) : [];
+        var children = goesBack ? MethodRetry.ChildrenToReopen(root) : [];
         var retry = new StoredRetry(root.Generation, [.. children.Select(static child => (child.Lineage!.Round, child.Generation))]);
         var kept = goesBack ? journal.LastCallIn : lead.Tail?.Number ?? 0;
-        if (InjectedBugs.Is(Mutant.RetryGoesBehindCall)) kept = 0;
         proposer.Append(lead, IdOf(writes.Tick().Value), writes.WriteParts(root.Id, retry.Encode()), kept);
     }
 

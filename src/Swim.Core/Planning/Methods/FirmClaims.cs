@@ -2,7 +2,6 @@ using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Credits;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Journals;
@@ -16,8 +15,7 @@ internal sealed class FirmClaims(ReplicaCall call, Proposer proposer, CreditBook
 {
     /// <summary>True for a claim of which every later planner has to know, or it would overlook an effect or repeat one.</summary>
     public static bool MustBeFirm(WorkflowCells cells, TaskDefinition task) =>
-        (task.HasUndoableAttempts || task.AtMostOnce || cells.IsUndo) && cells.MethodRoot is not null
-        && !InjectedBugs.Is(Mutant.ClaimLeavesUnconfirmed);
+        (task.HasUndoableAttempts || task.AtMostOnce || cells.IsUndo) && cells.MethodRoot is not null;
 
     /// <summary>Returns true while the tasks of a child wait for this node's term, or for the method's answer to a cancel.</summary>
     public bool HoldsBack(WorkflowCells cells)

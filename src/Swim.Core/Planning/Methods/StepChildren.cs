@@ -22,8 +22,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
     {
         var isForced = root.IsForced || child.Root!.IsForced;
         if (IsAhead(child, root.Method!.Journal) && !(isForced && child.Root!.HasFork)) return false;
-        var isWanted = (child.OwnStep?.State == StepState.Open && !(isForced && child.Root!.HasFork))
-            || InjectedBugs.Is(Mutant.StoppedStepRunsOn);
+        var isWanted = child.OwnStep?.State == StepState.Open && !(isForced && child.Root!.HasFork);
         if (!isWanted && child.Phase == WorkflowPhase.Active) writes.WriteStop(child, StopCause.Cancelled);
         if (!isWanted && isForced && child is { Method: not null, IsForced: false }) writes.WriteForce(child);
         return true;
@@ -69,7 +68,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
             _facts.NoteCall(child);
         }
 
-        if (hasEnded && child is { IsCalledWorkflow: true, Effects: { } book } && !InjectedBugs.Is(Mutant.CallerHearsBeforeUndos)
+        if (hasEnded && child is { IsCalledWorkflow: true, Effects: { } book }
             && child.OwnSagas().LastOrDefault(book.IsSettling) is > 0 and var saga)
         {
             work.Settling[step.Number] = saga;
@@ -79,7 +78,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
         {
             if (hasEnded) work.NoteEnd(step, summary.FinishedMs);
         }
-        else if (!hasEnded && !InjectedBugs.Is(Mutant.StoppedStepRunsOn))
+        else if (!hasEnded)
         {
             work.Stopping.Add(step.Number);
             agenda.Soon(child.Id);

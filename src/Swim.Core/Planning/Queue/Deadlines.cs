@@ -66,7 +66,7 @@ internal sealed class Deadlines(ReplicaCall call)
     private long SkippedTicks()
     {
         var jumpMs = _jumps.Take(call.Now);
-        if (jumpMs > 0 && !IgnoresJumps && !InjectedBugs.Is(Mutant.JumpWakesNobody)) _skippedTicks += jumpMs * Now.TicksPerMs;
+        if (jumpMs > 0 && !IgnoresJumps) _skippedTicks += jumpMs * Now.TicksPerMs;
         return _skippedTicks;
     }
 

@@ -13,10 +13,9 @@ public readonly record struct Precedence(Priority Priority, long SinceMs, ulong 
     /// <summary>Its priority after waiting: one higher for each <paramref name="aging"/>, up to high.</summary>
     public Priority AgedAt(long nowMs, TimeSpan aging)
     {
-        if (Priority == Priority.Critical || InjectedBugs.Is(Mutant.NoAging)) return Priority;
+        if (Priority == Priority.Critical) return Priority;
         var steps = Math.Max(0, nowMs - SinceMs) / (long)aging.TotalMilliseconds;
-        var highest = InjectedBugs.Is(Mutant.AgesToCritical) ? Priority.Critical : Priority.High;
-        return (Priority)Math.Max((long)highest, (long)Priority - steps);
+        return (Priority)Math.Max((long)Priority.High, (long)Priority - steps);
     }
 }
 

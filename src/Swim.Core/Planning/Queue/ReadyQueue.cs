@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Planning.Credits;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
@@ -10,7 +9,7 @@ namespace Swim.Core.Planning.Queue;
 /// <summary>The ready tasks of a planner that wait only for a slot; in memory only.</summary>
 internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offers)
 {
-    private readonly Deadlines _deadlines = new(call) { IgnoresJumps = !InjectedBugs.Is(Mutant.JumpEndsWaitForSlot) };
+    private readonly Deadlines _deadlines = new(call) { IgnoresJumps = true };
     private long _homesVersion;
 
     public SlotQueue Tasks { get; } = new(call.Settings.Aging, static wish => wish.Pool);

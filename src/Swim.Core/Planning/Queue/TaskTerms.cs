@@ -54,7 +54,6 @@ internal sealed class TaskTerms
     private IEnumerable<Limit> Ordered(IReadOnlyList<Limit> limits)
     {
         var resolved = limits.Select(limit => limit with { Key = Resolve(limit.Key) });
-        if (InjectedBugs.Is(Mutant.KeysInAnyOrder)) return resolved;
         return resolved.OrderBy(static limit => limit.Period).ThenBy(static limit => limit.Key, StringComparer.Ordinal)
             .ThenBy(static limit => limit.Max).DistinctBy(static limit => (limit.Key, limit.Period));
     }

@@ -1,4 +1,3 @@
-using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
@@ -51,7 +50,7 @@ internal sealed class Turns
         public void Charge(int weight)
         {
             round.Clock = Math.Max(round.Clock, Turn);
-            Turn = round.Clock + (InjectedBugs.Is(Mutant.WeightsIgnored) ? Stride : Stride / weight);
+            Turn = round.Clock + Stride / weight;
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     public void OnClaimed(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given)
     {
         if (cells.IsUndo) Begin(cells);
-        if (!cells.Definition!.Tasks[attempt.Task].HasUndoableAttempts || InjectedBugs.Is(Mutant.ClaimsNotRecorded)) return;
+        if (!cells.Definition!.Tasks[attempt.Task].HasUndoableAttempts) return;
         var id = new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, attempt.Generation));
         var claim = ClaimOf(cells, attempt, given);
         Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEnd.Awaited : ClaimEnd.Untracked });
@@ -53,7 +53,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     public bool TryNoteEnd(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        if (task.Compensation?.Group!.IfUnknown != IfUnknown.Run || InjectedBugs.Is(Mutant.LateEffectCountsAsUndone)) return true;
+        if (task.Compensation?.Group!.IfUnknown != IfUnknown.Run) return true;
         if (cells.Effects is not { } book) return cells.Root is not null;
         if (EffectOf(cells, attempt) is not { } id) return false;
         var claim = KnownClaimOf(cells, attempt);
@@ -67,7 +67,6 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     /// </summary>
     public void NoteCall(WorkflowCells called)
     {
-        if (InjectedBugs.Is(Mutant.CallIsNeverUndone)) return;
         if (called is not { Definition.Tasks: [{ Compensation: not null }], OwnStep: var step, Parent: { Effects: { } book } caller }) return;
         var isEffect = step?.State switch
         {
@@ -129,7 +128,6 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         var failure = ended.Outcome.Failure;
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
             return isCutOff || GatewayAnswers.Any(answer => failure.Message.StartsWith($"{task.Tool}: {answer}", StringComparison.Ordinal));
-        if (InjectedBugs.Is(Mutant.CutOffCallCountsAsUndone)) return false;
         return WorkerTool.IsMcp(task.Tool) ? isCutOff || failure.Code == McpTransportError : task.Tool == ToolCatalog.Shell && isCutOff;
     }
 
@@ -159,8 +157,6 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         var task = cells.Definition!.Tasks[attempt.Task];
         if (!task.HasUndoableAttempts) return true;
         if (cells.Effects is not { } book) return cells.Root is not null;
-        if (InjectedBugs.Is(Mutant.LateSuccessNotRecorded) && cells.Run![task.Index] is not (TaskState.Claimed or TaskState.Running))
-            return true;
         if (EffectOf(cells, attempt) is not { } id) return false;
         if (book.Find(id)?.IsDone == true) return true;
         var claim = KnownClaimOf(cells, attempt);
@@ -175,7 +171,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     // this is null while that retry may still arrive. One that was lost with its disk is taken to have kept the key, as retries do.
     private EffectId? EffectOf(WorkflowCells cells, AttemptId attempt)
     {
-        if (cells.Effects!.ClaimOf(attempt) is not null || InjectedBugs.Is(Mutant.UnknownRetryHasNewKey))
+        if (cells.Effects!.ClaimOf(attempt) is not null)
             return new EffectId(cells.SagaId, KeyOf(cells, attempt));
         var known = cells.StatusOf(attempt.Task)?.Generation ?? 0;
         var lacksKey = Generations.LacksKey(cells, cells.Definition!.Tasks[attempt.Task], attempt.Generation);
@@ -191,7 +187,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     // Not when the undo is started: a node that is cut off and has no workers would reverse an order that the others completed.
     private void Begin(WorkflowCells undo)
     {
-        if (undo.Effects!.WhyBegun(undo.SagaId) != StopCause.None || InjectedBugs.Is(Mutant.RollbackNeverBegins)) return;
+        if (undo.Effects!.WhyBegun(undo.SagaId) != StopCause.None) return;
         var saga = undo.SagaId == Saga.Whole ? undo.Root : undo.Relative(undo.SagaChild);
         var cause = saga is { Run.IsCutShort: true, Cause: StopCause.Cancelled or StopCause.Timeout } ? saga.Cause : StopCause.Failed;
         Begin(undo.Root!, undo.SagaId, cause);

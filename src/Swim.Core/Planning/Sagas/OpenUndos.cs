@@ -21,7 +21,6 @@ internal sealed class OpenUndos(ReplicaCall call, CellStore store, MemoryRoom me
     /// <summary>True where a top-level workflow may start one more. Each has a share of its own until an owner is full.</summary>
     public bool HasRoom(WorkflowCells root)
     {
-        if (InjectedBugs.Is(Mutant.UndosWithoutBound)) return true;
         if (call.Now.Ticks >= _recountTicks) Recount();
         var share = store.Commons.Shares.OfBuffer;
         var own = _ofRoots.GetValueOrDefault(root.Id);

@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Control;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
@@ -26,14 +25,14 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     /// elements of a loop with <c>rollback: each</c> go on.
     /// </summary>
     public static bool IsDoomed(WorkflowCells cells, RunState run) =>
-        run is { Definition.IsInSaga: true, Rules.Main.Failed: > 0 } && !InjectedBugs.Is(Mutant.FailureStopsNothing)
+        run is { Definition.IsInSaga: true, Rules.Main.Failed: > 0 }
         && run.Definition.Template?.Tasks[0].Flow.Body?.Group!.Kind != GroupKind.Saga
         && (run.Definition.Group is null || new ChildEnd(cells).IsDoomed);
 
     /// <summary>Before the tasks of an element are looked at: once its rollback has begun, that wins even over a success.</summary>
     public void Follow(WorkflowCells element)
     {
-        if (element.Phase == WorkflowPhase.RollingBack || InjectedBugs.Is(Mutant.ElementIgnoresRollback)) return;
+        if (element.Phase == WorkflowPhase.RollingBack) return;
         if (element.Effects?.WhyBegun(element.SagaId) is { } cause and not StopCause.None) Facts.WritePhase(element, cause);
     }
 
@@ -50,7 +49,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         var isUndoneWithin = undo.Parent is { IsCalledWorkflow: true } called && book.WhyBegun(called.SagaId) != StopCause.None;
         if (isUndoneWithin) Facts.Write(root, effect.Id, new UndoFact(EffectFactKind.Waived, effect.Covers, effect.Number));
         var isOwed = effect.Standing == EffectStanding.Owed && !isUndoneWithin && effect.Started.Contains(undo.Id);
-        if (!isOwed || (!book.IsDue(saga) && !InjectedBugs.Is(Mutant.RollbackNeverCalledOff))) writes.WriteStop(undo, StopCause.Cancelled);
+        if (!isOwed || !book.IsDue(saga)) writes.WriteStop(undo, StopCause.Cancelled);
         return true;
     }
 
@@ -123,7 +122,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
             return true;
         }
 
-        if (book.WhyBegun(id) != StopCause.None && !InjectedBugs.Is(Mutant.ElementIgnoresRollback))
+        if (book.WhyBegun(id) != StopCause.None)
         {
             foreach (var child in verdicts.ChildrenOf(saga).Where(static child => child.Phase != WorkflowPhase.RollingBack))
                 agenda.Soon(child.Id);

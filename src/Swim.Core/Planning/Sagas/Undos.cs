@@ -74,7 +74,7 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         var kind = run[0] switch
         {
             TaskState.Succeeded => EffectFactKind.Undone,
-            TaskState.Failed => InjectedBugs.Is(Mutant.FailedUndoCountsAsDone) ? EffectFactKind.Undone : EffectFactKind.UndoFailed,
+            TaskState.Failed => EffectFactKind.UndoFailed,
             _ => EffectFactKind.UndoDropped,
         };
         var failure = kind == EffectFactKind.UndoFailed ? undo.StatusOf(0)!.Detail.Failure : TaskFailure.None;
@@ -114,7 +114,7 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
     };
 
     private bool IsShortOfMemory(WorkflowCells root) =>
-        root.Effects!.Debts.Owed is > 0 and var owed && !InjectedBugs.Is(Mutant.UndosWithoutBound)
+        root.Effects!.Debts.Owed is > 0 and var owed
         && (writes.Memory.WhyNotAdd(root, (long)owed * BytesOfRemains) is not null || writes.Memory.WhyWait(root.Bucket) is not null);
 
     private void Note(WorkflowCells root, EffectId id, UndoFact fact, TaskFailure failure)

@@ -19,8 +19,7 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
     private bool _isTreeWhole = true;
 
     /// <summary>The child that decides an element, of those in which it had effects; null where none of them does.</summary>
-    public WorkflowCells? DecidingOf(Saga saga) => ChildrenOf(saga)
-        .FirstOrDefault(static child => child.IsFollowed || (InjectedBugs.Is(Mutant.SupersededElementDecides) && !child.IsOpen));
+    public WorkflowCells? DecidingOf(Saga saga) => ChildrenOf(saga).FirstOrDefault(static child => child.IsFollowed);
 
     public IEnumerable<WorkflowCells> ChildrenOf(Saga saga) => saga.Children.Select(root.Relative).OfType<WorkflowCells>()
         .Where(child => child.IsElement && child.SagaId == saga.Id && child.RootId == root.Id);
@@ -41,14 +40,12 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
         _ when child.OwnStep?.State == StepState.Succeeded => SagaVerdict.Kept,
         _ when child.OwnStep?.State == StepState.Failed => SagaVerdict.Due,
         // One that a completion rule has stopped half way has no failure, and no success either.
-        WorkflowState.Succeeded when child.Run!.Rules.Elements.All.NotNeeded == 0 || InjectedBugs.Is(Mutant.HalfDoneElementStays) =>
-            SagaVerdict.Kept,
+        WorkflowState.Succeeded when child.Run!.Rules.Elements.All.NotNeeded == 0 => SagaVerdict.Kept,
         var outcome => outcome.IsTerminal() ? SagaVerdict.Due : SagaVerdict.Open,
     };
 
     private SagaVerdict? Find(Saga saga)
     {
-        if (InjectedBugs.Is(Mutant.ElementsRollBackWithWhole) && _book.IsWholeDue) return SagaVerdict.Due;
         if (DecidingOf(saga) is { } deciding) return MayBeReopened(deciding) ? null : Of(deciding);
         var hasSucceeded = saga.Verdict == SagaVerdict.Kept || ChildrenOf(saga).Any(static child => Of(child) == SagaVerdict.Kept);
         if (!root.Run!.Rules.HasMainEnded) return hasSucceeded ? SagaVerdict.Kept : SagaVerdict.Open;

@@ -17,7 +17,6 @@ internal static class EarlierChildren
         if (!child.MayHave(CellKind.Lineage)) return false;
         var freeFromMs = child.Created.PhysicalMs + (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
         if (freeFromMs >= call.Now.WallMs || child.Created < WriterId.TimeOf(0)) return false;
-        if (InjectedBugs.Is(Mutant.EarlierChildMergesIn)) return false;
         // A root from the future shows a wrong clock, and no later use.
         return NamedRootOf(child) is { } id && KeyedRootOf(child.Home!, id) is { Created.PhysicalMs: var rootMs }
             && rootMs > freeFromMs && rootMs <= call.Now.WallMs + HybridLogicalClock.HoldAheadMs;

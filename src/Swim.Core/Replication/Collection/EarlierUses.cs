@@ -40,7 +40,7 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
     /// <summary>Gives the children of these deleted workflows whose own tombstones have not been written here yet.</summary>
     public static List<WorkflowCells> ChildrenLeftOf(Bucket bucket, List<WorkflowId> deleted)
     {
-        if (deleted.Count == 0 || InjectedBugs.Is(Mutant.EarlierChildMergesIn)) return [];
+        if (deleted.Count == 0) return [];
         var roots = deleted.ToHashSet();
         return [.. bucket.Workflows.Where(cells => cells is { Lineage: not null, Submission: not null }
             && roots.Contains(cells.RootId) && cells.Created <= bucket.Forgotten.Find(cells.RootId)!.Timestamp)];
@@ -135,7 +135,7 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
     private void SetAside(Bucket bucket, Cell definition)
     {
         var tree = bucket.Workflows.Where(cells => cells.RootId == definition.Key.Workflow).ToList();
-        var kept = tree.FindAll(cells => cells.All.All(IsLater) && !InjectedBugs.Is(Mutant.LaterChildIsQuarantined));
+        var kept = tree.FindAll(cells => cells.All.All(IsLater));
         var earlier = tree.Except(kept).ToList();
         var later = earlier.SelectMany(static cells => cells.All).Where(IsLater).ToList();
         store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], [.. earlier.Select(static cells => cells.Id)]));

@@ -100,10 +100,7 @@ internal sealed class GarbageCollector(
     }
 
     /// <summary>Something of the bucket may be due, and is in memory only for a moment.</summary>
-    public void Hasten(int bucket)
-    {
-        if (!InjectedBugs.Is(Mutant.DueHistoryWaitsForRound)) _hastened.Add(bucket);
-    }
+    public void Hasten(int bucket) => _hastened.Add(bucket);
 
     /// <summary>Time has passed: looks at the next few buckets.</summary>
     public void Tend(Func<int, bool> isComplete)
@@ -205,9 +202,9 @@ internal sealed class GarbageCollector(
     // on: all that anybody wrote up to its end is known here, and every home owner holds the same.
     private bool IsDue(WorkflowCells cells, HlcTimestamp horizon)
     {
-        if (cells.Lineage is { } lineage && !InjectedBugs.Is(Mutant.ChildCollectedAlone)) return IsOrphan(cells, lineage.Parent);
+        if (cells.Lineage is { } lineage) return IsOrphan(cells, lineage.Parent);
         if (DerivedRun.Of(cells).IsRestingJob) return false;
-        var nowMs = InjectedBugs.Is(Mutant.CollectedUnheard) ? call.Now.WallMs : _horizon.SlowestMs;
+        var nowMs = _horizon.SlowestMs;
         var ageMs = nowMs - cells.Created.PhysicalMs;
         if (ageMs <= 2 * call.Settings.Forgetting.Grace.TotalMilliseconds || cells.Submission is null) return false;
         // Most are too young, and that shows without deriving their states.
@@ -215,11 +212,11 @@ internal sealed class GarbageCollector(
         if (ageMs <= retentionMs) return false;
         if (cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         // It is the only record of a debt.
-        if (run.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires)) return false;
+        if (run.Effects?.Debts.Failed > 0) return false;
         if (cells.IsHaltedByFork) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
         if (nowMs - last.PhysicalMs <= retentionMs) return false;
-        return InjectedBugs.Is(Mutant.CollectedUnheard) || (last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version));
+        return last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version);
     }
 
     // A child goes after its parent. One whose parent is unknown may have come first, unless all that is as old is known.
@@ -253,21 +250,18 @@ internal sealed class GarbageCollector(
     private void Drop(Bucket bucket, HlcTimestamp horizon)
     {
         if (bucket.Forgotten.TombstoneCount == 0 || !call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
-        var byAge = InjectedBugs.Is(Mutant.TombstoneByAge);
         var dropped = bucket.Forgotten.Tombstones
-            .Where(tombstone => byAge ? IsOld(tombstone.Cell) : IsOver(bucket, tombstone.Cell, tombstone.Version, horizon))
+            .Where(tombstone => IsOver(bucket, tombstone.Cell, tombstone.Version, horizon))
             .Select(static tombstone => tombstone.Cell.Key.Workflow).ToList();
         // While a child is left, its root's key stays taken: a later use would take that child for its own.
         if (dropped.Count > 0) dropped = [.. dropped.Except(EarlierUses.ChildrenLeftOf(bucket, dropped).Select(static one => one.RootId))];
-        if (dropped.Count > 0) store.Forget(new Forgetting(bucket.Number, byAge ? HlcTimestamp.Zero : horizon, dropped, []));
+        if (dropped.Count > 0) store.Forget(new Forgetting(bucket.Number, horizon, dropped, []));
     }
 
     // Its own stamp is later than the workflow's: for as long as G it says that there was one, and keeps the key.
     private bool IsOver(Bucket bucket, Cell tombstone, long version, HlcTimestamp horizon)
     {
         if (CellPayloads.Tombstone(tombstone).Created >= horizon) return false;
-        return InjectedBugs.Is(Mutant.TombstoneUnacked) || (tombstone.Timestamp < horizon && acks.IsEverywhere(bucket.Number, version));
+        return tombstone.Timestamp < horizon && acks.IsEverywhere(bucket.Number, version);
     }
-
-    private bool IsOld(Cell tombstone) => call.Now.WallMs - tombstone.Timestamp.PhysicalMs > call.Settings.Forgetting.Grace.TotalMilliseconds;
 }

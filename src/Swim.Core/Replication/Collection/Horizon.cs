@@ -42,7 +42,7 @@ internal sealed class Horizon(ReplicaCall call)
         get
         {
             var forgetting = call.Settings.Forgetting;
-            var heardMs = InjectedBugs.Is(Mutant.FloorWithoutRepair) ? call.Now.WallMs : HeardMs((long)forgetting.HintTtl.TotalMilliseconds);
+            var heardMs = HeardMs((long)forgetting.HintTtl.TotalMilliseconds);
             var ms = Math.Min(call.Now.WallMs - (long)forgetting.Grace.TotalMilliseconds, heardMs);
             return ms <= 0 ? HlcTimestamp.Zero : HlcTimestamp.From(ms, 0);
         }
@@ -53,7 +53,6 @@ internal sealed class Horizon(ReplicaCall call)
         var lowest = call.Now.WallMs;
         foreach (var member in call.Placement.OtherHolders)
         {
-            if (InjectedBugs.Is(Mutant.FloorWithoutTheDead) && call.Placement.IsDown(member)) continue;
             lowest = Math.Min(lowest, _heardMs.GetValueOrDefault(member) - hintTtlMs);
         }
 

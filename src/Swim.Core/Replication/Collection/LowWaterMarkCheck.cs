@@ -30,7 +30,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         HasLeftOut = false;
         if (store.Find(frame.Bucket) is not { } bucket) return frame;
         var offered = frame.Cells.Count;
-        if (!InjectedBugs.Is(Mutant.EarlierUseMergesIn)) frame = _earlierUses.Separate(from, bucket, frame, theirs);
+        frame = _earlierUses.Separate(from, bucket, frame, theirs);
         HasLeftOut = frame.Cells.Count < offered && !hasCopiedFrom(from);
         if (!IsAboutDeletion(bucket, frame)) return frame;
         DropOutlivedTombstones(bucket, frame);
@@ -69,8 +69,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
 
     // No owner drops a tombstone within the grace period. What is written after that may belong to a new use of the key.
     private static bool Outlives(HlcTimestamp written, Cell tombstone, TimeSpan grace) =>
-        written.PhysicalMs - tombstone.Timestamp.PhysicalMs > grace.TotalMilliseconds
-        && !InjectedBugs.Is(Mutant.TombstoneBuriesLaterWork);
+        written.PhysicalMs - tombstone.Timestamp.PhysicalMs > grace.TotalMilliseconds;
 
     private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame)
     {
@@ -125,7 +124,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
                 Tombstones.Add(tombstone);
                 // Their definition may still be on its way. They are neither marked seen nor acknowledged, so repair brings them again.
                 var mayBeOfNewUse = cells.Any(cell => Outlives(cell.Timestamp, tombstone, grace));
-                if (mayBeOfNewUse && !InjectedBugs.Is(Mutant.DiscardedIsAcknowledged)) IsWhole = false;
+                if (mayBeOfNewUse) IsWhole = false;
             }
 
             var isKnown = bucket.Forgotten.Find(id) is not null || bucket.Find(id)?.Submission is not null;

@@ -34,8 +34,7 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     /// <summary>The node starts. Its seeds may have told it of another cluster already, so only the members that it remembers count.</summary>
     public void OnStart()
     {
-        var isOwed = call.Settings.OwesOrigin && !InjectedBugs.Is(Mutant.CrashLosesOrigin);
-        if ((isOwed || LacksOrigin(call.Now.WallMs)) && !InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) Note(call.Settings.KnownMembers);
+        if (call.Settings.OwesOrigin || LacksOrigin(call.Now.WallMs)) Note(call.Settings.KnownMembers);
         RememberYoung(call.Settings.KnownMembers);
     }
 
@@ -43,14 +42,14 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     public void OnPlacement(Placement previous)
     {
         if (Origins.Count > 0 || call.Placement.OtherHolders.All(member => previous.Find(member) is not null)) return;
-        if (WouldKnowOrigin(previous) && LacksOrigin(call.Now.WallMs) && !InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) Note(MembersOf(previous));
+        if (WouldKnowOrigin(previous) && LacksOrigin(call.Now.WallMs)) Note(MembersOf(previous));
         if (WouldKnowOrigin(previous)) RememberYoung(MembersOf(previous));
     }
 
     /// <summary>Work that was young by this node's clock may be old by the other cluster's. Its origin is noted then after all.</summary>
     public void OnRefused(WorkflowsRefused refused)
     {
-        if (_young is not var (members, until) || Origins.Own.Count > 0 || InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) return;
+        if (_young is not var (members, until) || Origins.Own.Count > 0) return;
         if (refused.Workflows.Any(id => store.Find(id) is { Submission: not null } cells && cells.Created <= until)) Note(members);
     }
 

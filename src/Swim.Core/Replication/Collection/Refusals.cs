@@ -61,8 +61,7 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
         if (RefusersOf(id) is not [_, ..] refusers) return false;
         var others = OtherOwners(Buckets.BucketOf(id.Place));
         return others.Exists(refusers.Contains)
-            && others.TrueForAll(owner => refusers.Contains(owner) || call.Placement.IsDown(owner))
-            && !InjectedBugs.Is(Mutant.OldCopyPlansAtOnce);
+            && others.TrueForAll(owner => refusers.Contains(owner) || call.Placement.IsDown(owner));
     }
 
     /// <summary>
@@ -71,7 +70,7 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     /// </summary>
     public IReadOnlyList<OldWorkflow> ToAskAbout(int number)
     {
-        if (store.Find(number) is not { } bucket || InjectedBugs.Is(Mutant.OldCopyAsksNobody)) return [];
+        if (store.Find(number) is not { } bucket) return [];
         if (!initialSync.IsUnderWay(number) && !_words.ContainsKey(number)) return [];
         var old = GraceAgo;
         return [.. bucket.Workflows
@@ -81,8 +80,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     }
 
     // An origin that is unwritten or on its way may yet show a join. Whoever refuses says so again afterwards.
-    private bool HasSameOrigins(WorkflowsRefused refused) => InjectedBugs.Is(Mutant.QuarantinesBeforeOrigin)
-        || (!store.System.Origins.IsOwnUnwritten && (refused.Origins == 0 || refused.Origins == store.System.Origins.Digest));
+    private bool HasSameOrigins(WorkflowsRefused refused) =>
+        !store.System.Origins.IsOwnUnwritten && (refused.Origins == 0 || refused.Origins == store.System.Origins.Digest);
 
     private static bool HasEnded(WorkflowCells cells) =>
         cells.Id.Content != ScheduleCommand.Content && DerivedRun.Of(cells).Summary?.Outcome.IsTerminal() == true;
@@ -90,7 +89,7 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     // What was said of an earlier use of the same key does not count.
     private NodeId[] RefusersOf(WorkflowId id) =>
         _words.TryGetValue(Buckets.BucketOf(id.Place), out var words) && words.TryGetValue(id, out var word)
-        && (word.Created == store.Find(id)?.Created || InjectedBugs.Is(Mutant.RefusalOutlivesKey))
+        && word.Created == store.Find(id)?.Created
             ? word.By
             : [];
 

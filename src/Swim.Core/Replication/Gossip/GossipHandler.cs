@@ -83,7 +83,7 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
         return frame with { Cells = [.. frame.Cells.Select(Standing).OfType<Cell>().DistinctBy(static cell => cell.Key)] };
 
         Cell? Standing(Cell cell) => bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)
-            ?? (InjectedBugs.Is(Mutant.GossipDropsTombstone) ? null : bucket.Forgotten.Find(cell.Key.Workflow));
+            ?? bucket.Forgotten.Find(cell.Key.Workflow);
     }
 
     private void Acknowledge(Rumour rumour)

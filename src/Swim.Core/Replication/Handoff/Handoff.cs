@@ -127,7 +127,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     private static bool HasCells(HandoffAnswer answer, Bucket bucket)
     {
         if (answer.Digest == bucket.Digest && bucket.TombstoneCount == 0) return true;
-        if (bucket.Sealed?.Sums.IsWithin(answer.Context) == false && !InjectedBugs.Is(Mutant.HandoffSkipsSealed)) return false;
+        if (bucket.Sealed?.Sums.IsWithin(answer.Context) == false) return false;
         return bucket.CellsAndTombstones.All(cell => answer.Context.Contains(cell.Dot));
     }
 
@@ -191,8 +191,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         if (IsEmpty(bucket)) return !bucket.HasMark || Unacked(bucket).TrueForAll(call.Placement.IsDown);
         // On a ring without members there is nobody to have it.
         var homes = call.Placement.Map.HomeOwners(bucket.Number).Length;
-        var unacked = Unacked(bucket).Count;
-        return homes > 0 && (InjectedBugs.Is(Mutant.DropsAfterFirstAck) ? unacked < homes : unacked == 0);
+        return homes > 0 && Unacked(bucket).Count == 0;
     }
 
     private static bool IsEmpty(Bucket bucket) => bucket is { CellCount: 0, TombstoneCount: 0 };

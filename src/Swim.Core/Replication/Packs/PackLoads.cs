@@ -177,7 +177,7 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
 
         foreach (var pack in read?.Packs ?? [])
         {
-            if (!pack.Address.IsAlive && !InjectedBugs.Is(Mutant.OvertakenReadIsUsed)) continue;
+            if (!pack.Address.IsAlive) continue;
             if (store.Find(pack.Address.Bucket) is not { Sealed: not null } bucket || bucket.IsLoaded(pack.Address)) continue;
             bucket.Load(pack);
             LoadedCount++;

@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Packs;
 
@@ -19,8 +18,7 @@ internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jo
     private MemoryShares Shares => store.Commons.Shares;
 
     // A replay would hold what was sealed since the last checkpoint beside a pack that changes. From this much on, a checkpoint is due.
-    private long UnsavedBytes =>
-        store.History.FreedBytes >= Shares.OfCheckpoint && !InjectedBugs.Is(Mutant.PackIgnoresReplay) ? store.History.FreedBytes : 0;
+    private long UnsavedBytes => store.History.FreedBytes >= Shares.OfCheckpoint ? store.History.FreedBytes : 0;
 
     /// <summary>Runs one of so many jobs that share a buffer. Where its result <see cref="PacksRead.LacksRoom"/>, it may <see cref="Wait"/>.</summary>
     public void Try(ReadPacks job, int atOnce, Action<PacksRead?> then) => jobs.Start(job with { RoomBytes = Shares.OfBuffer / atOnce }, then);

@@ -14,14 +14,13 @@ internal sealed class SealedArrivals(ReplicaCall call, CellStore store, PackLoad
     /// </summary>
     public IReadOnlyList<Cell>? Pass(NodeId from, int number, IReadOnlyList<Cell> cells, bool isTrusted, Func<PeerMessage> again)
     {
-        if (store.Find(number) is not { HasSealed: true } bucket || InjectedBugs.Is(Mutant.SealedCountsAsUnknown)) return cells;
+        if (store.Find(number) is not { HasSealed: true } bucket) return cells;
         if (!PackPlaces.Of(cells).Any(bucket.MustLoad)) return cells;
-        var skipsSeen = isTrusted && !InjectedBugs.Is(Mutant.SeenCellsAreRead);
-        var news = cells.Where(cell => !skipsSeen || !bucket.Context.Contains(cell.Dot) || !bucket.MustLoad(cell.Key.Workflow.Place))
+        var news = cells.Where(cell => !isTrusted || !bucket.Context.Contains(cell.Dot) || !bucket.MustLoad(cell.Key.Workflow.Place))
             .ToList();
         if (!PackPlaces.Of(news).Any(bucket.MustLoad)) return news;
-        var waits = TryWait(from, again(), PackPlaces.Of(news), cells.Sum(DeltaFrame.BytesOf));
-        return waits || !InjectedBugs.Is(Mutant.DroppedFrameIsSeen) ? null : [];
+        Defer(from, again(), PackPlaces.Of(news), cells.Sum(DeltaFrame.BytesOf));
+        return null;
     }
 
     /// <summary>
@@ -32,11 +31,12 @@ internal sealed class SealedArrivals(ReplicaCall call, CellStore store, PackLoad
     {
         var places = workflows.Select(static id => id.Place);
         if (!places.Any(loads.MustLoad)) return false;
-        TryWait(from, message, places, 0);
+        Defer(from, message, places, 0);
         return true;
     }
 
-    private bool TryWait(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loads.TryLoad(places, bytes, isRead =>
+    // If there is no room to wait, the message is dropped without counting as seen, so its sender or a repair brings it again.
+    private void Defer(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loads.TryLoad(places, bytes, isRead =>
     {
         if (isRead && !call.IsDiskFull) user.Deliver(from, message);
     });

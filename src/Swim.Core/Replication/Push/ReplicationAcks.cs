@@ -42,7 +42,6 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
                 var progress = Of(frame.Bucket, peer);
                 if (progress.Sent == progress.Answered) progress.SentTicks = call.Now.Ticks;
                 progress.Sent = frame.SeqTo;
-                if (InjectedBugs.Is(Mutant.AckWithoutHolder)) progress.Acked = frame.SeqTo;
                 Note(frame.Bucket, peer, progress);
             }
         }
@@ -152,7 +151,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     public bool LacksOnlyDownOwners(int bucket, ReadOnlySpan<LastWrite> writes)
     {
         var placement = call.Placement;
-        if (placement.LiveMembers == placement.Map.Members.Length || InjectedBugs.Is(Mutant.DownMemberIsAwaited)) return false;
+        if (placement.LiveMembers == placement.Map.Members.Length) return false;
         foreach (var owner in placement.ActingOwners(bucket))
         {
             if (!Has(owner, bucket, writes)) return false;
@@ -292,7 +291,6 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         public long DoubtedAt { get; set; } = -1;
         public long SentTicks { get; set; }
 
-        public bool Has(WriteRange writes) =>
-            Acked >= writes.Last || BeyondGap.Covers(writes) || (InjectedBugs.Is(Mutant.GapIsOverlooked) && Answered >= writes.Last);
+        public bool Has(WriteRange writes) => Acked >= writes.Last || BeyondGap.Covers(writes);
     }
 }

@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
@@ -87,7 +86,7 @@ internal sealed class BucketRepair(int bucket)
     public DotContext? LearnedAtEnd(DotContext theirs)
     {
         if (StreamContext is null) return theirs;
-        if (HasLeftOut && !InjectedBugs.Is(Mutant.RefusedPageCountsAsSeen)) return null;
+        if (HasLeftOut) return null;
         return theirs.Covers(StreamContext) ? StreamContext : null;
     }
 

@@ -31,7 +31,7 @@ internal sealed class CopiedPeers(ReplicaCall call)
     /// <summary>True where the member has stopped in order, and is not known to have worked alone since the last repair.</summary>
     public bool IsStoppedAndCopied(NodeId peer) =>
         _copies.TryGetValue(peer, out var copy) && copy == (call.Placement.EpochOf(peer), call.Placement.Map.Fingerprint)
-        && (call.Placement.WasStopped(peer, copy.Epoch) || InjectedBugs.Is(Mutant.CutOffMemberCountsAsStopped));
+        && call.Placement.WasStopped(peer, copy.Epoch);
 
     /// <summary>True where a member that is down can be removed without force.</summary>
     public bool MayRemove(NodeId member) =>
@@ -52,7 +52,7 @@ internal sealed class CopiedPeers(ReplicaCall call)
     public void OnPlacement(Placement? previous, IEnumerable<NodeId> returned)
     {
         var hasRemoval = previous?.OtherHolders.Any(member => previous.IsDown(member) && call.Placement.HasLeft(member)) == true;
-        if (hasRemoval && !InjectedBugs.Is(Mutant.BackupIgnoresRemoval)) _copiedSinceRemoval.Clear();
+        if (hasRemoval) _copiedSinceRemoval.Clear();
         _copiedSinceRemoval.RemoveWhere(peer => call.Placement.Find(peer) is null);
         _awaitsUntilTicks ??= call.Placement.LivePeers.Any() ? call.Now.After(PartnerPatience) : long.MinValue;
         foreach (var peer in returned.Where(Has)) _copies[peer] = default;

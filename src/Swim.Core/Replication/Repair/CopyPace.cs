@@ -36,10 +36,10 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
     /// True where a bucket is to be sealed while its pages come. A sole owner does not do that: after damage it rebuilds its context from
     /// its packs, and would claim the writes that it has yet to copy.
     /// </summary>
-    public bool SealsPages => HeldBytes >= Shares.SealsAt && call.Settings.Replicas > 1 && !InjectedBugs.Is(Mutant.PagesAreNotSealed);
+    public bool SealsPages => HeldBytes >= Shares.SealsAt && call.Settings.Replicas > 1;
 
     /// <summary>True where nothing more may be copied, whoever sends it.</summary>
-    public bool IsFull => HeldBytes >= Shares.CeilingAt && !InjectedBugs.Is(Mutant.CopyFillsMemory);
+    public bool IsFull => HeldBytes >= Shares.CeilingAt;
 
     private bool IsSealingForRoom => store.History is { CanSeal: true, IsSealingIdle: false } && HeldBytes >= Shares.ShortAt;
 
@@ -58,7 +58,7 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
     public bool LacksMemory(RepairExchange exchange) => IsFull && exchange.CopiedBytes >= Shares.OfLeastBatch;
 
     /// <summary>True where the pages of a bucket have to stop. What one bucket may take leaves room for new work.</summary>
-    public bool LacksMemory(BucketRepair repair) => HeldBytes >= Shares.ShortAt && !InjectedBugs.Is(Mutant.CopyFillsMemory)
+    public bool LacksMemory(BucketRepair repair) => HeldBytes >= Shares.ShortAt
         && ((IsFull && repair.NewBytes > 0) || CopiedBytesOf(repair.Bucket, except: null) >= Shares.ShortAt);
 
     /// <summary>True where the pages have to stop, and a detour is under way or begins that can make room again.</summary>
@@ -95,7 +95,7 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
     /// <summary>True, with a warning, where a page must not be merged. Each new exchange of a full node would otherwise bring one more.</summary>
     public bool Refuses(DeltaFrame page)
     {
-        if (HeldBytes < Shares.DropsPagesAt || InjectedBugs.Is(Mutant.CopyFillsMemory) || NewBytesOf(page) == 0) return false;
+        if (HeldBytes < Shares.DropsPagesAt || NewBytesOf(page) == 0) return false;
         Warn(page.Bucket);
         return true;
     }
@@ -121,7 +121,7 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
     private bool Pauses(RepairExchange exchange) => IsSealingForRoom && call.Now.Since(exchange.AskedTicks) < PauseMax;
 
     private bool WaitsForDisk(RepairExchange exchange) => AwaitsCheckpoint
-        || (store.History.IsDiskShort && exchange.CopiedBytes >= ShortDiskBytes && !InjectedBugs.Is(Mutant.CopyFillsShortDisk));
+        || (store.History.IsDiskShort && exchange.CopiedBytes >= ShortDiskBytes);
 
     // Any answer may be a full page. One is always asked for, or a full node would not repair.
     private bool HasRoomForPage(RepairExchange exchange) => exchange.AskedCount < Math.Max(1, (Shares.CeilingAt - HeldBytes) / PageBytes);

@@ -76,8 +76,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
     /// <summary>A member goes on answering: it is waited for.</summary>
     public void Heard(NodeId peer)
     {
-        var patience = InjectedBugs.Is(Mutant.SlowMemberNotAwaited) ? call.Settings.ReadyTimeout : Patience;
-        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = call.Now.After(patience);
+        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = call.Now.After(Patience);
     }
 
     /// <summary>A member says that its disk is full.</summary>
@@ -106,7 +105,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
     /// </summary>
     public void OnDigests(NodeId peer, BucketSet? asked, IReadOnlySet<int> differing, bool isOnOneRing)
     {
-        if (_waits.TryGetValue(peer, out var wait)) wait.IsElsewhere = !isOnOneRing && !InjectedBugs.Is(Mutant.NewOwnerTrustsOtherRings);
+        if (_waits.TryGetValue(peer, out var wait)) wait.IsElsewhere = !isOnOneRing;
         if (asked is null || IsElsewhere(peer)) return;
         foreach (var bucket in asked.Members.Where(bucket => !differing.Contains(bucket))) Settle(peer, bucket, isAnswered: true);
     }

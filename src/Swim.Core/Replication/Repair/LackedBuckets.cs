@@ -50,7 +50,7 @@ internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
     /// <summary>Time has passed. True where <see cref="All"/> has changed.</summary>
     public bool Tend()
     {
-        if (call.Settings.Sealing is not null && !InjectedBugs.Is(Mutant.NobodyPlansForNewOwner)) Tell();
+        if (call.Settings.Sealing is not null) Tell();
         var hasChanged = false;
         if (_own is var (buckets, dueTicks) && dueTicks <= call.Now.Ticks)
         {

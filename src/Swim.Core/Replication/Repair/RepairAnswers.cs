@@ -27,7 +27,7 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
     /// <summary>Answers with the next page of what the asker has not seen, or wants; later where packs have to be read.</summary>
     public void OnAsk(NodeId from, RepairAsk ask)
     {
-        var hasAllSealed = store.Find(ask.Bucket)?.Sealed?.Sums.IsWithin(ask.Context) != false || InjectedBugs.Is(Mutant.RepairSkipsSealed);
+        var hasAllSealed = store.Find(ask.Bucket)?.Sealed?.Sums.IsWithin(ask.Context) != false;
         if (hasAllSealed) TryAnswer(from, ask, IndexEntry.PrefixEnd);
         else SealedPages.OnAsk(from, ask);
     }
@@ -40,12 +40,11 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
         var page = new List<Cell>();
         var bytes = 0;
         var isLast = true;
-        var needsAll = wants.Count > 0 || InjectedBugs.Is(Mutant.RepairSendsAll);
-        foreach (var cell in (needsAll ? bucket?.CellsAndTombstones : bucket?.CellsBeyond(ask.Context)) ?? [])
+        foreach (var cell in (wants.Count > 0 ? bucket?.CellsAndTombstones : bucket?.CellsBeyond(ask.Context)) ?? [])
         {
             if (IndexEntry.PrefixOf(cell.Key.Workflow.Place) >= prefixEnd) break;
             if (ask.After is { } after && cell.Key <= after) continue;
-            if (!InjectedBugs.Is(Mutant.RepairSendsAll) && ask.Context.Contains(cell.Dot) && (wants.Count == 0 || !wants.Contains(cell.Digest))) continue;
+            if (ask.Context.Contains(cell.Dot) && (wants.Count == 0 || !wants.Contains(cell.Digest))) continue;
             isLast = bytes < DeltaFrame.CellsBytesMax;
             if (!isLast) break;
             page.Add(cell);
@@ -54,8 +53,6 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
 
         isLast &= prefixEnd == IndexEntry.PrefixEnd;
         if (page.Count == 0 && !isLast) return false;
-        if (InjectedBugs.Is(Mutant.RepairSendsNothing)) page.Clear();
-        if (InjectedBugs.Is(Mutant.RepairContextFirst)) call.Send(from, new RepairCells(0, DeltaFrame.Repair(ask.Bucket, [], bucket?.Context.Clone()), 0, true));
         var frame = DeltaFrame.Repair(ask.Bucket, page, bucket?.Context.Clone() ?? new DotContext());
         call.Send(from, new RepairCells(ask.Request, frame, bucket?.Digest ?? 0, isLast)
         {

@@ -194,7 +194,7 @@ internal sealed class Repairer(
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
         else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !MayHaveLost(repair, cells, theirs))
             Finish(from, exchange, repair, cells, theirs);
-        else if (store.Find(repair.Bucket)!.HasSealed && !InjectedBugs.Is(Mutant.SealedLossIsNotSought)) AskWhole(from, repair);
+        else if (store.Find(repair.Bucket)!.HasSealed) AskWhole(from, repair);
         else AskSymbols(from, repair, 0, FirstSymbols);
     }
 
@@ -357,7 +357,7 @@ internal sealed class Repairer(
         foreach (var repair in exchange.Pending.Values.Where(static repair => repair.IsWaiting))
         {
             // The peer is silent only because other streams go first, or because there is no room, unless it owes an answer.
-            if (exchange.AskedCount == 0 || InjectedBugs.Is(Mutant.WaitingHidesStall)) exchange.ProgressTicks = call.Now.Ticks;
+            if (exchange.AskedCount == 0) exchange.ProgressTicks = call.Now.Ticks;
             initialSync.Heard(peer);
             if (IsBehindAnother(peer, repair)) continue;
             if (call.Now.Since(repair.PageTicks) >= CopyPace.Patience && _pace.LacksMemory(repair)) OnStopped(peer, repair);

@@ -9,7 +9,7 @@ namespace Swim.Core.Replication.Writers;
 internal sealed class OwnWriter(ReplicaCall call, CellStore store, ClockMonitor clock, ReplicationAcks acks)
 {
     /// <summary>True where others know of a later ID of this node than its own: its disk is older than it was, or it had left.</summary>
-    public bool IsGivenUp => store.Writers.IsSuperseded(store.Writer) && !InjectedBugs.Is(Mutant.GivenUpWriterGoesOn);
+    public bool IsGivenUp => store.Writers.IsSuperseded(store.Writer);
 
     /// <summary>The node begins to take part.</summary>
     public void Begin()

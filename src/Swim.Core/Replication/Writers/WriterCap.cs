@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Writers;
 
@@ -46,8 +45,7 @@ internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirem
 
     /// <summary>True where new work would make this node begin an entry in a full context.</summary>
     public bool IsBarred(int bucket) =>
-        store.Find(bucket)?.Context is { } context && context.Highest(store.Writer) == 0 && HasReached(context, call.Settings.WritersFull)
-        && !InjectedBugs.Is(Mutant.FullContextTakesMore);
+        store.Find(bucket)?.Context is { } context && context.Highest(store.Writer) == 0 && HasReached(context, call.Settings.WritersFull);
 
     /// <summary>Time has passed: looks at all contexts once a second.</summary>
     public void Tend()

@@ -51,7 +51,7 @@ internal sealed class WriterGuard(ReplicaCall call, CellStore store)
         {
             if (bucket.Context.Highest(writer) > 0 || writer == store.Writer || !IsPast(bucket, writer)) continue;
             named ??= [.. bucket.NamedWriters(), .. Bucket.NamedWriters(frame.Cells)];
-            if (!named.Contains(writer) && !InjectedBugs.Is(Mutant.RetiredLearnedAgain)) _skipped[writer] = theirs.SeenUpTo(writer);
+            if (!named.Contains(writer)) _skipped[writer] = theirs.SeenUpTo(writer);
         }
     }
 

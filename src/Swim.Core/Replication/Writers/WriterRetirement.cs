@@ -76,5 +76,5 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
         return [.. over.Where(writer => !named.Contains(writer)).Select(writer => (writer, bucket.Context.Highest(writer)))];
     }
 
-    private bool IsOver(ulong writer) => store.Writers.SupersededAt(writer) is { } at && (at < store.Writers.Horizon || InjectedBugs.Is(Mutant.RetiredUnheard));
+    private bool IsOver(ulong writer) => store.Writers.SupersededAt(writer) is { } at && at < store.Writers.Horizon;
 }

@@ -79,7 +79,7 @@ internal sealed class ChildEnd(WorkflowCells child)
     private ulong EndOf(int element) => _elements.TasksOf(element).Max(task => child.StatusOf(task)?.Timestamp.Value ?? 0);
 
     private int? OfMajority() =>
-        Successes.GroupBy(element => InjectedBugs.Is(Mutant.MajorityOfAnyOutputs) ? 0 : _values.HashOf(child, element))
+        Successes.GroupBy(element => _values.HashOf(child, element))
         .FirstOrDefault(equal => equal.Count() > _elements.Count / 2)?.First();
 
     private ControlEnd Failure()

@@ -14,7 +14,7 @@ internal sealed class Elements
     public Elements(WorkflowDefinition definition)
     {
         (_width, _tasks) = (definition.Width, new Tally[definition.Tasks.Count / definition.Width]);
-        var most = InjectedBugs.Is(Mutant.LoopsWithoutLimit) ? 0 : definition.Template?.MaxConcurrency ?? 0;
+        var most = definition.Template?.MaxConcurrency ?? 0;
         if (most > 0) _admission = new ElementAdmission(Count, _width, most);
     }
 

@@ -37,7 +37,7 @@ internal static class Events
     {
         var own = UseOf(cells, task, generation, default);
         var used = cells.Mailbox!.From(CellKind.EventUsed, new Subkey(own.A)).FirstOrDefault(cell => cell.Key.Subkey.C != own.C);
-        return used is null || InjectedBugs.Is(Mutant.EventsCountAgain) ? 0 : ~used.Key.Subkey.B;
+        return used is null ? 0 : ~used.Key.Subkey.B;
     }
 
     public static Subkey UseOf(WorkflowCells cells, int task, int generation, HlcTimestamp stamp) =>

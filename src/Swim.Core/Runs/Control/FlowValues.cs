@@ -87,7 +87,7 @@ internal sealed partial class FlowValues
         if (_lastRead != TaskState.Succeeded) return root.At(reference.Steps) ?? Values.Null;
         if (root.At(reference.Steps) is { } value) return value;
         // An undo also runs for a step that has returned null.
-        if (scope.Cells.IsUndo && PassesNull(root, reference.Steps) && !InjectedBugs.Is(Mutant.NullFailsUndo)) return Values.Null;
+        if (scope.Cells.IsUndo && PassesNull(root, reference.Steps)) return Values.Null;
         return Fail(ArgumentResolver.NothingAt(reference, other => root.At(other.Steps) is not null));
     }
 

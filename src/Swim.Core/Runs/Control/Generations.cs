@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Control;
@@ -20,8 +19,7 @@ internal static class Generations
     /// </summary>
     public static int OfKey(WorkflowCells cells, int task, int generation)
     {
-        while (RetryOf(cells, task, generation)?.C >> 32 is { } key && key < (ulong)generation
-            && !InjectedBugs.Is(Mutant.RetryTakesNewKey))
+        while (RetryOf(cells, task, generation)?.C >> 32 is { } key && key < (ulong)generation)
             generation = (int)key;
         return generation;
     }
@@ -33,7 +31,6 @@ internal static class Generations
     /// <summary>The first generation whose success, however late, ends the task.</summary>
     public static int Since(WorkflowCells cells, TaskDefinition task, int generation)
     {
-        if (cells.HasRetries && InjectedBugs.Is(Mutant.OldSuccessEndsRetry)) return 0;
         if (RetryOf(cells, task.Index, generation) is { } retry) return (int)(uint)retry.C;
         if (task.Flow.Until is null || MayBeRerun(cells, task)) return generation;
         var last = cells.OfTask(CellKind.Reopened, task.Index).LastOrDefault(cell => cell.Key.Subkey.B < (ulong)generation);

@@ -147,7 +147,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (cells.Effects is not { } book || cells.CleansUp(cells.Definition!.Tasks[task])) return false;
         var own = cells.ChildOf(task) is { IsElement: true } element ? element.SagaId : cells.SagaId;
         var isBegun = book.WhyBegun(cells.SagaId) != StopCause.None || book.WhyBegun(own) != StopCause.None;
-        if (!isBegun || InjectedBugs.Is(Mutant.RetryAfterRollback)) return false;
+        if (!isBegun) return false;
         _rolledBack++;
         return true;
     }

@@ -34,13 +34,11 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
     public Ending this[int task] => _endings[task];
 
     /// <summary>True once all tasks that it names have ended.</summary>
-    public bool HasValues(TaskDefinition task) =>
-        _named[task.Index].Ended == task.Inputs.Count || InjectedBugs.Is(Mutant.StartsBeforeValues);
+    public bool HasValues(TaskDefinition task) => _named[task.Index].Ended == task.Inputs.Count;
 
     /// <summary>Succeeded where the task may start, Open where it waits; else how it is skipped. Its condition is not looked at.</summary>
     public Ending Judge(TaskDefinition task)
     {
-        if (_counted[task.Index].Succeeded > 0 && InjectedBugs.Is(Mutant.PlansBeforeDependencies)) return Ending.Succeeded;
         if (ByPlace(task) is not Ending.Succeeded and var held) return held;
         var verdict = ByRule(task.Flow, _counted[task.Index], task.DependsOn.Count - task.Flow.Watched.Count);
         return verdict == Ending.Succeeded && !HasValues(task) ? Ending.Open : verdict;
@@ -72,7 +70,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         StartRule.AnyFailed when tally.Failed > 0 => Ending.Succeeded,
         _ when tally.Ended < total => Ending.Open,
         StartRule.AllDone or StartRule.NoneFailed => Ending.Succeeded,
-        StartRule.AllSucceeded when tally.Succeeded == total || InjectedBugs.Is(Mutant.SkipNotPassedOn) => Ending.Succeeded,
+        StartRule.AllSucceeded when tally.Succeeded == total => Ending.Succeeded,
         _ => tally.Failed > 0 ? Ending.Failed : Ending.Passed,
     };
 
@@ -80,8 +78,8 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
     {
         Section.Tasks =>
             definition.Group is { IsSequential: true } stage && task.Index > 0 ? After(task.Index - 1, stage) : Ending.Succeeded,
-        var section when !HasEnded(section - 1) && !InjectedBugs.Is(Mutant.FinallyAtOnce) => Ending.Open,
-        _ when Effects?.IsBusy == true && !InjectedBugs.Is(Mutant.HandlersBeforeUndos) => Ending.Open,
+        var section when !HasEnded(section - 1) => Ending.Open,
+        _ when Effects?.IsBusy == true => Ending.Open,
         Section.OnFailure when Main.Failed == 0 && cells.Phase != WorkflowPhase.RollingBack => Ending.Passed,
         Section.OnFailure when cells.Cause is not (StopCause.None or StopCause.Timeout or StopCause.Failed or StopCause.ParentGone) =>
             Ending.Passed,

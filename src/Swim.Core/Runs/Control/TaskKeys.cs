@@ -15,9 +15,8 @@ internal static class TaskKeys
     public static ulong Of(WorkflowCells cells, int task, int generation) => cells.Lineage switch
     {
         // Of the effect's key and nothing else, or two sides that both roll back would refund twice.
-        { Covers: not 0 } undo when !InjectedBugs.Is(Mutant.UndoKeyFromChild) => StableHash.Of("undo", undo.Key),
-        { Covers: 0 } lineage when !InjectedBugs.Is(Mutant.KeysFromChildId) =>
-            StableHash.Of(lineage.Key, NameOf(cells, task), (ulong)Generations.OfKey(cells, task, generation)),
+        { Covers: not 0 } undo => StableHash.Of("undo", undo.Key),
+        { } lineage => StableHash.Of(lineage.Key, NameOf(cells, task), (ulong)Generations.OfKey(cells, task, generation)),
         _ => new AttemptId(cells.Id, task, Generations.OfKey(cells, task, generation), 0, 0).IdempotencyKey,
     };
 

@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
 using Swim.Core.Contract.Journals;
-using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Journals;
 
@@ -122,7 +121,7 @@ internal sealed class EntryChain
         if ((entry.Number > 1 && Find(entry.PreviousKey) is null) || !_root.IsWhole(body)) return false;
         _linked[key] = entry;
         Term = Term.Max(Term, entry.Rank.Term);
-        if (Head is null || (entry.Rank, entry.Id).CompareTo((Head.Rank, Head.Id)) > 0 || InjectedBugs.Is(Mutant.LastEntryIsHead)) Head = entry;
+        if (Head is null || (entry.Rank, entry.Id).CompareTo((Head.Rank, Head.Id)) > 0) Head = entry;
         return true;
     }
 }

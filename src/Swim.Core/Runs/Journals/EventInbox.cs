@@ -46,7 +46,6 @@ internal sealed class EventInbox(WorkflowCells root)
 
     public void Receive(string name, string id)
     {
-        if (InjectedBugs.Is(Mutant.ReceivedEventStays)) return;
         var sent = (Name: StableHash.Of(name), Id: StableHash.Of(id));
         _received.Add(sent);
         Remove(sent.Name, sent.Id);

@@ -73,7 +73,6 @@ internal static class JournalViews
     /// <summary>Returns the effects with an undo that a run has left behind although it succeeded: its method never saw their success.</summary>
     public static IEnumerable<(Step Step, Effect Effect)> StrayEffectsOf(WorkflowCells root)
     {
-        if (InjectedBugs.Is(Mutant.StrayEffectIsHidden)) yield break;
         if (root is not { Definition.Method: not null, Run.Outcome: WorkflowState.Succeeded, Effects: { } book }) yield break;
         if (book.Find(root.SagaId) is not { Debts.Owed: > 0 } saga) yield break;
         var givenUp = root.Method!.Journal.Steps.Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })

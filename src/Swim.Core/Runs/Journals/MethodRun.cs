@@ -32,8 +32,7 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     };
 
     /// <summary>True if its own history has forked. That takes two terms, so most runs need not be read to tell.</summary>
-    public bool HasForked => (_chain is not null || root.OfKind(CellKind.FirmEntry).Skip(1).Any()) && Chain.HasForked
-        && !InjectedBugs.Is(Mutant.ForkIsOverlooked);
+    public bool HasForked => (_chain is not null || root.OfKind(CellKind.FirmEntry).Skip(1).Any()) && Chain.HasForked;
 
     /// <summary>True from a retry by hand until the journal has answered it.</summary>
     public bool IsRetryPending => root.Generation > 0 && root.Generation > Journal.Generation && !HasTaskEnded;

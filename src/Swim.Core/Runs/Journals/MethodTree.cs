@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
 using Swim.Core.Contract.Journals;
-using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows.Control;
@@ -53,8 +52,7 @@ internal static class MethodTree
             cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id ? step : null;
 
         /// <summary>True for a run that can never begin, because a rival for its key has begun.</summary>
-        public bool HasLostKey =>
-            cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry && !InjectedBugs.Is(Mutant.RivalsDecideApart);
+        public bool HasLostKey => cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry;
 
         /// <summary>Returns a limit of its tree. The run of a method may pass it by half after a cancel, so that it can clean up.</summary>
         public long WithReserve(long limit) =>

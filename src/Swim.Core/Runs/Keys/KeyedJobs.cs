@@ -59,8 +59,7 @@ internal static class KeyedJobs
             && cells.OfKind(CellKind.Status).Any(static cell => cell.Status is { State: TaskState.RetryWait, Attempt: > 0 });
 
         /// <summary>The workflow with its key that has to end before it starts, or null.</summary>
-        public WorkflowCells? Predecessor => cells.HasReusableKey && cells.Home?.Keys?.HasOnly(cells) != true
-            && !cells.HasStarted && !InjectedBugs.Is(Mutant.JobsOfOneKeyOverlap)
+        public WorkflowCells? Predecessor => cells.HasReusableKey && cells.Home?.Keys?.HasOnly(cells) != true && !cells.HasStarted
             ? cells.OthersOfKey().Find(static other => other.HasStarted)
             : null;
 

@@ -27,7 +27,7 @@ internal sealed class Effect
         FirstClaim = attempts.Count == 0 ? 0 : attempts[0].Cell.Timestamp.Value;
         FirstSuccess = success.Fact is null ? ulong.MaxValue : success.Cell.Timestamp.Value;
         LatestMs = facts[^1].Cell.Timestamp.PhysicalMs;
-        Covers = IsDone || InjectedBugs.Is(Mutant.UnknownUndoCoversAll)
+        Covers = IsDone
             ? UndoFact.CoversSuccess
             : Attempts.Aggregate(0UL, static (sum, claim) => sum + StableHash.Of(claim.Token, claim.Workflow.Content)) | 2;
         _undos = [.. facts.Select(static one => one.Fact).OfType<UndoFact>()];
@@ -69,8 +69,7 @@ internal sealed class Effect
 
     /// <summary>True while the undos of earlier effects wait for it.</summary>
     public bool HoldsBack => Standing == EffectStanding.Owed
-        || (Standing == EffectStanding.Failed && IsDone && !ValueFailures.Has(Failure!.Code)
-            && !InjectedBugs.Is(Mutant.FailedUndoHoldsNothing));
+        || (Standing == EffectStanding.Failed && IsDone && !ValueFailures.Has(Failure!.Code));
 
     /// <summary>Why the undo that counts has failed; null where it has not.</summary>
     public UndoFact? Failure => Of(EffectFactKind.UndoFailed).LastOrDefault(undo => undo.Number >= Number);
@@ -93,8 +92,7 @@ internal sealed class Effect
     private bool MayStillHappen()
     {
         var ended = Attempts.Where(static fact => fact.End == ClaimEnd.Ended).Select(static fact => (fact.Workflow, fact.Token)).ToHashSet();
-        return Attempts.Any(fact => fact.End == ClaimEnd.Awaited && !ended.Contains((fact.Workflow, fact.Token)))
-            && !InjectedBugs.Is(Mutant.LateEffectCountsAsUndone);
+        return Attempts.Any(fact => fact.End == ClaimEnd.Awaited && !ended.Contains((fact.Workflow, fact.Token)));
     }
 
     private EffectStanding Judge()
@@ -102,7 +100,7 @@ internal sealed class Effect
         if (HasUndoSucceeded && (IsDone || !MayStillHappen())) return EffectStanding.Undone;
         if (Of(EffectFactKind.Waived).Any()) return EffectStanding.Waived;
         if (HasUndoSucceeded) return EffectStanding.Unknown;
-        var isWanted = IsDone || (Source?.IsUndoneIfUnknown == true && !InjectedBugs.Is(Mutant.UnknownNeverUndone));
+        var isWanted = IsDone || Source?.IsUndoneIfUnknown == true;
         return !isWanted ? EffectStanding.Unknown : Failure is null ? EffectStanding.Owed : EffectStanding.Failed;
     }
 }

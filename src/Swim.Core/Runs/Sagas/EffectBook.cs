@@ -64,7 +64,7 @@ internal sealed class EffectBook
     // What a method's child has completed is undone by the undo of its call, and would otherwise be undone twice.
     private bool IsAllDue => _root is { Cause: StopCause.RolledBack, Definition.Method: null };
 
-    private bool KeepsEffects => _root.Cause == StopCause.KeepEffects && !InjectedBugs.Is(Mutant.KeepEffectsIgnored);
+    private bool KeepsEffects => _root.Cause == StopCause.KeepEffects;
 
     public bool IsDue(Saga saga) => saga.Id == Saga.Whole
         ? IsWholeDue

@@ -65,7 +65,7 @@ internal sealed class Saga(ulong id)
         if (!effect.Started.Any()) _unstarted.Add((effect.FirstSuccess, key));
     }
 
-    private bool HasTurn(ulong success) => _holding.Count == 0 || success >= _holding.Max.Claim || InjectedBugs.Is(Mutant.UndosInAnyOrder);
+    private bool HasTurn(ulong success) => _holding.Count == 0 || success >= _holding.Max.Claim;
 }
 
 /// <summary>Effects by where they stand, and how many sagas have an undo that can run.</summary>

@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
@@ -18,5 +17,5 @@ internal static class ValueFailures
         ToolFailureCode.InvalidArgument, MemoryShares.NotEnough, ToolFailureCode.ResultTooLarge, "INVALID_RESULT",
     ];
 
-    public static bool Has(string code) => Codes.Contains(code) && !InjectedBugs.Is(Mutant.NullFailsUndo);
+    public static bool Has(string code) => Codes.Contains(code);
 }

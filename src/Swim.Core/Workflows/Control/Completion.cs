@@ -1,5 +1,3 @@
-using Swim.Core.Primitives;
-
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>When a child is complete. <paramref name="Number"/> is the count or percentage of the rules that have one.</summary>
@@ -15,7 +13,7 @@ public readonly record struct Completion(CompletionRule Rule, decimal Number = 0
         CompletionRule.AtLeast => succeeded >= Number,
         CompletionRule.Majority => succeeded > total / 2,
         CompletionRule.ToleratePercent => failed <= Number * total / 100,
-        _ => failed <= Number || InjectedBugs.Is(Mutant.FailuresAlwaysTolerated),
+        _ => failed <= Number,
     };
 }
 

@@ -31,18 +31,6 @@ public sealed class BystanderTests
     }
 
     [Theory]
-    [InlineData(Host.Node)]
-    [InlineData(Host.Application)]
-    [InlineData(Host.Worker)]
-    public void With_the_planted_bug_a_bystander_is_poisoned(Host host) => Assert.Equal("POISONED", InjectedBugs.Run(Mutant.BystanderIsPoisoned, () =>
-    {
-        var cluster = new CrashingCluster(1, host);
-        var healthy = cluster.Submit();
-        cluster.Submit(killsAfterMs: 500);
-        return cluster.FailureOf(healthy);
-    }));
-
-    [Theory]
     [InlineData(0)]
     [InlineData(30_000)]
     [InlineData(300_000)]

@@ -37,47 +37,31 @@ public sealed class EarlyJoinTests
     public void Data_of_an_earlier_release_merges_whole_at_its_first_start(int first, int second, bool areBothOld) =>
         Assert.Equal((Jobs, 0, true), AfterUpgrade(first, second, areBothOld));
 
-    [Fact]
-    public void An_origin_that_waits_for_the_round_comes_too_late() =>
-        Assert.NotEqual(0, InjectedBugs.Run(Mutant.JoinsWithoutOrigin, static () => AfterUpgrade(2, 1, areBothOld: false)).Quarantined);
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Work_that_grew_old_during_a_stop_or_a_sleep_is_kept(bool sleeps)
     {
-        Assert.Equal((Jobs, 0, true), Story());
-        Assert.NotEqual(Jobs, InjectedBugs.Run(Mutant.JoinsWithoutOrigin, Story).Finished);
-
-        (int Finished, long, bool) Story()
-        {
-            var two = new TwoClusters(2, 1, oldNodes: 0);
-            two.SubmitJobs(waitsAt: 1, deletesAt: 3);
-            two.SubmitJobs(waitsAt: 1, deletesAt: 3);
-            two.Cluster.RunFor(100);
-            two.Cluster.StopAll(two.First, forMs: 80_000);
-            Assert.Equal(0, two.Cluster.Replicas[new NodeId(1)].OriginCellCount);
-            if (sleeps) two.Cluster.WakeJoined(two.First);
-            else two.Cluster.RestartJoined(two.First);
-            return two.Finish();
-        }
+        var two = new TwoClusters(2, 1, oldNodes: 0);
+        two.SubmitJobs(waitsAt: 1, deletesAt: 3);
+        two.SubmitJobs(waitsAt: 1, deletesAt: 3);
+        two.Cluster.RunFor(100);
+        two.Cluster.StopAll(two.First, forMs: 80_000);
+        Assert.Equal(0, two.Cluster.Replicas[new NodeId(1)].OriginCellCount);
+        if (sleeps) two.Cluster.WakeJoined(two.First);
+        else two.Cluster.RestartJoined(two.First);
+        Assert.Equal((Jobs, 0, true), two.Finish());
     }
 
     [Fact]
     public void Nothing_is_quarantined_while_the_origins_are_on_their_way()
     {
-        Assert.Equal((Jobs, 0, true), Story());
-        Assert.NotEqual(0, InjectedBugs.Run(Mutant.QuarantinesBeforeOrigin, Story).Quarantined);
-
-        static (int, long Quarantined, bool) Story()
-        {
-            var two = Old(1, 1, areBothOld: true);
-            two.Upgrade([1, 2]);
-            two.Cluster.IsLost = static (_, _, message) => PeerBatch.PartsOf(message).Any(CarriesOrigin);
-            two.Cluster.RunFor(5_000);
-            two.Cluster.IsLost = static (_, _, _) => false;
-            return two.Finish();
-        }
+        var two = Old(1, 1, areBothOld: true);
+        two.Upgrade([1, 2]);
+        two.Cluster.IsLost = static (_, _, message) => PeerBatch.PartsOf(message).Any(CarriesOrigin);
+        two.Cluster.RunFor(5_000);
+        two.Cluster.IsLost = static (_, _, _) => false;
+        Assert.Equal((Jobs, 0, true), two.Finish());
     }
 
     [Fact]
@@ -98,21 +82,15 @@ public sealed class EarlyJoinTests
     [Fact]
     public void A_node_that_stops_between_the_join_and_its_origin_writes_it_at_the_next_start()
     {
-        Assert.Equal((Jobs, 0, true), Story());
-        Assert.NotEqual(0, InjectedBugs.Run(Mutant.CrashLosesOrigin, Story).Quarantined);
-
-        static (int, long Quarantined, bool) Story()
-        {
-            var two = Old(1, 1, areBothOld: false);
-            var cluster = two.Cluster;
-            two.Upgrade([1]);
-            cluster.RunUntil(() => cluster.Replicas[new NodeId(1)].OriginCellCount > 0, 1_000);
-            cluster.StopAll([1], forMs: 2_000);
-            Assert.Equal((1, 0), (cluster.Recovered(1).OriginCellCount, two.OriginsBy(1)));
-            cluster.Adjust = static (_, usual) => usual with { Forgetting = Forgetting, KnownMembers = [], OwesOrigin = true };
-            cluster.RestartJoined([1]);
-            return two.Finish();
-        }
+        var two = Old(1, 1, areBothOld: false);
+        var cluster = two.Cluster;
+        two.Upgrade([1]);
+        cluster.RunUntil(() => cluster.Replicas[new NodeId(1)].OriginCellCount > 0, 1_000);
+        cluster.StopAll([1], forMs: 2_000);
+        Assert.Equal((1, 0), (cluster.Recovered(1).OriginCellCount, two.OriginsBy(1)));
+        cluster.Adjust = static (_, usual) => usual with { Forgetting = Forgetting, KnownMembers = [], OwesOrigin = true };
+        cluster.RestartJoined([1]);
+        Assert.Equal((Jobs, 0, true), two.Finish());
     }
 
     [Fact]
@@ -131,24 +109,18 @@ public sealed class EarlyJoinTests
     [Fact]
     public void A_copy_of_a_directory_from_before_the_origin_brings_no_deleted_job_back()
     {
-        Assert.Equal((Jobs, 0), Story());
-        Assert.NotEqual(0, InjectedBugs.Run(Mutant.OldCopyIsAnotherCluster, Story).Held);
-
-        static (int Runs, int Held) Story()
-        {
-            const string Mail = "{tasks:[{id:w, wait_for:{delay:5s}}, {id:a, depends_on:[w], echo(1)}]}";
-            var cluster = new TwoClusters(3, 0, oldNodes: 0).Cluster;
-            for (var job = 0; job < Jobs; job++) Submit(cluster, 1, Mail, job);
-            cluster.RunFor(1_000);
-            var copied = cluster.LogOf(3).Count;
-            cluster.RunFor(90_000);
-            cluster.StopAll([3], forMs: 2_000);
-            cluster.SetLogBack(3, copied);
-            Assert.True(cluster.Recovered(3).LacksOrigin(cluster.NowMs));
-            cluster.RestartJoined([3]);
-            cluster.RunFor(8_000);
-            return (cluster.Started, cluster.Replicas.Values.Sum(static replica => replica.WorkflowCount));
-        }
+        const string Mail = "{tasks:[{id:w, wait_for:{delay:5s}}, {id:a, depends_on:[w], echo(1)}]}";
+        var cluster = new TwoClusters(3, 0, oldNodes: 0).Cluster;
+        for (var job = 0; job < Jobs; job++) Submit(cluster, 1, Mail, job);
+        cluster.RunFor(1_000);
+        var copied = cluster.LogOf(3).Count;
+        cluster.RunFor(90_000);
+        cluster.StopAll([3], forMs: 2_000);
+        cluster.SetLogBack(3, copied);
+        Assert.True(cluster.Recovered(3).LacksOrigin(cluster.NowMs));
+        cluster.RestartJoined([3]);
+        cluster.RunFor(8_000);
+        Assert.Equal((Jobs, 0), (cluster.Started, cluster.Replicas.Values.Sum(static replica => replica.WorkflowCount)));
     }
 
     private static bool CarriesOrigin(PeerMessage message) => message switch

@@ -120,14 +120,6 @@ public sealed class ForgettingTests
     [InlineData(true)]
     public void An_old_copy_of_a_log_runs_no_deleted_job_again(bool isOneOwnerDown) => Assert.Equal((0, 0), StartFromOldCopy(isOneOwnerDown));
 
-    [Fact]
-    public void An_old_copy_that_ignores_a_refusal_runs_deleted_jobs_again() =>
-        Assert.NotEqual(0, InjectedBugs.Run(Mutant.OldCopyPlansAtOnce, static () => StartFromOldCopy(isOneOwnerDown: true)).Repeated);
-
-    [Fact]
-    public void An_old_copy_that_does_not_ask_runs_deleted_jobs_again() =>
-        Assert.NotEqual(0, InjectedBugs.Run(Mutant.OldCopyAsksNobody, static () => StartFromOldCopy(isOneOwnerDown: true)).Repeated);
-
     private static (int Repeated, long Held) StartFromOldCopy(bool isOneOwnerDown)
     {
         const string Mail = """

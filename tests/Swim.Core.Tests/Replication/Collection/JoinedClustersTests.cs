@@ -41,17 +41,6 @@ public sealed class JoinedClustersTests
     }
 
     [Fact]
-    public void Marks_that_outlive_the_join_lose_work()
-    {
-        var lost = InjectedBugs.Run(Mutant.MarkOutlivesJoin, static () =>
-        {
-            var (cluster, reminders) = Join(1, 1);
-            return reminders.Count(id => StateOf(cluster, id) is null);
-        });
-        Assert.NotEqual(0, lost);
-    }
-
-    [Fact]
     public void The_marks_count_again_after_a_grace_period()
     {
         var (cluster, reminders) = Join(1, 1);

@@ -97,10 +97,6 @@ public sealed class InitialSyncTests
     }
 
     [Fact]
-    public void With_the_planted_bug_it_is_not_waited_for() => InjectedBugs.Run(Mutant.NewOwnerTrustsOtherRings, () =>
-        Assert.ThrowsAny<Xunit.Sdk.XunitException>(What_a_former_owner_takes_before_it_hears_of_the_new_ring_is_waited_for));
-
-    [Fact]
     public void Members_that_stay_on_another_ring_are_not_waited_for_for_ever()
     {
         var cluster = new KernelCluster(4, absent: 1);
