@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Security;
 using Swim.V1;
@@ -8,8 +9,8 @@ namespace Swim.Client;
 
 /// <summary>
 /// Makes calls to whichever server answers. A call goes to the server that answered last, and from there to each next one while the
-/// failure is the server's own; then, after a pause, around again, as long as the call has time and rounds left. One try at a time: no
-/// server is asked while another may still answer.
+/// failure is the server's own; then, after a pause, around again, as long as the call has time and rounds left. One server is asked at
+/// a time. Where there is no other to move on to, <see cref="HedgingInterceptor"/> recovers from a lost response.
 /// </summary>
 internal sealed class Caller : IDisposable
 {
@@ -108,7 +109,8 @@ internal sealed class Caller : IDisposable
                 var server = (first + step) % _pool.Count;
                 try
                 {
-                    using var trying = Begin(call, server, budget.DeadlineWithin(TimeOfOneTry(round, wait)), cancel);
+                    var invoker = _pool.Count == 1 ? HedgedInvokerOf(server, wait) : _pool.InvokerOf(server);
+                    using var trying = Begin(call, invoker, budget.DeadlineWithin(TimeOfOneTry(round, wait)), cancel);
                     return Answered(server, await trying.ResponseAsync.ConfigureAwait(false));
                 }
                 catch (RpcException latest)
@@ -136,7 +138,7 @@ internal sealed class Caller : IDisposable
         var server = _pool.Current;
         try
         {
-            using var trying = Begin(call, server, DateTime.UtcNow + _options.CallTimeout + wait, cancel);
+            using var trying = Begin(call, HedgedInvokerOf(server, wait), DateTime.UtcNow + _options.CallTimeout + wait, cancel);
             return Answered(server, await trying.ResponseAsync.ConfigureAwait(false));
         }
         catch (RpcException failure)
@@ -153,6 +155,25 @@ internal sealed class Caller : IDisposable
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     private async Task<ServerStream<T>> OpenAsync<T>(Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
     {
+        if (_pool.Count > 1) return await OpenWithinAsync(call, _options.ServerTimeout, cancel).ConfigureAwait(false);
+        var rest = _options.CallTimeout - _options.ServerTimeout;
+        if (rest < _options.ServerTimeout || _options.RoundsMax == 1)
+            return await OpenWithinAsync(call, _options.CallTimeout, cancel).ConfigureAwait(false);
+
+        try
+        {
+            return await OpenWithinAsync(call, _options.ServerTimeout, cancel).ConfigureAwait(false);
+        }
+        catch (SwimException failure) when (failure.Code == CallFailure.Timeout)
+        {
+            // The response may be lost. Streams only read, so nothing is lost by abandoning the first one.
+            return await OpenWithinAsync(call, rest, cancel).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<ServerStream<T>> OpenWithinAsync<T>(
+        Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, TimeSpan timeout, CancellationToken cancel)
+    {
         var server = _pool.Current;
         cancel.ThrowIfCancellationRequested();
         AsyncServerStreamingCall<T> begun;
@@ -168,7 +189,7 @@ internal sealed class Caller : IDisposable
         var stream = new ServerStream<T>(begun, failure => StreamFailed(failure, server, cancel), _options.Clock);
         try
         {
-            await stream.AcceptedAsync(_pool.Count == 1 ? _options.CallTimeout : _options.ServerTimeout, cancel).ConfigureAwait(false);
+            await stream.AcceptedAsync(timeout, cancel).ConfigureAwait(false);
             return stream;
         }
         catch
@@ -209,11 +230,18 @@ internal sealed class Caller : IDisposable
     private V1.Workflows.WorkflowsClient WorkflowsOf(CallInvoker invoker) =>
         (_stub is { } last && last.Invoker == invoker ? last : _stub = new Stub(invoker, new(invoker))).Client;
 
-    private AsyncUnaryCall<T> Begin<T>(
-        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, int server, DateTime deadline, CancellationToken cancel)
+    // A call to a node in this process can't lose its response.
+    private CallInvoker HedgedInvokerOf(int server, TimeSpan wait)
+    {
+        var invoker = _pool.InvokerOf(server, out var isInProcess);
+        return isInProcess ? invoker : invoker.Intercept(new HedgingInterceptor(_options, wait, Log, _pool.AddressOf(server)));
+    }
+
+    private static AsyncUnaryCall<T> Begin<T>(
+        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, CallInvoker invoker, DateTime deadline, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        return call(_pool.InvokerOf(server), new CallOptions(deadline: deadline, cancellationToken: cancel));
+        return call(invoker, new CallOptions(deadline: deadline, cancellationToken: cancel));
     }
 
     private T Answered<T>(int server, T answer)

@@ -17,6 +17,9 @@ internal static partial class ClientLog
     [LoggerMessage(2004, LogLevel.Warning, "A value does not arrive as it left: {Loss}")]
     public static partial void ValueChanged(ILogger log, string loss);
 
+    [LoggerMessage(2005, LogLevel.Warning, "{Server} has not responded to {Method} within ServerTimeout. Sending the request again")]
+    public static partial void SendingAgain(ILogger log, ServerAddress server, string method);
+
     [LoggerMessage(2009, LogLevel.Warning, "A flow may not do what it seems to: {Doubt}")]
     public static partial void DoubtfulFlow(ILogger log, string doubt);
 }

@@ -9,6 +9,11 @@ namespace Swim.Client;
 /// <summary>One channel for each server, opened at first use, and which server to ask first. May be used from many threads.</summary>
 internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credential? credential, ILoggerFactory loggers) : IDisposable
 {
+    // Kestrel can lose the response that follows one which filled its HTTP/2 stream window: a window update that races with the last
+    // write leaves the pooled stream marked as scheduled, and its next response is never written
+    // (https://github.com/dotnet/aspnetcore/issues/53736). A node pages its responses to stay below this size.
+    public const int StreamWindowBytes = 4 * 1024 * 1024;
+
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();
     private readonly Channel?[] _channels = new Channel?[servers.Count];
@@ -36,12 +41,17 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
 
     /// <summary>Makes calls to that server.</summary>
     /// <exception cref="ObjectDisposedException">The client is disposed.</exception>
-    public CallInvoker InvokerOf(int server)
+    public CallInvoker InvokerOf(int server) => InvokerOf(server, out _);
+
+    /// <inheritdoc cref="InvokerOf(int)"/>
+    public CallInvoker InvokerOf(int server, out bool isInProcess)
     {
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, typeof(SwimClient));
-            return InProcess?.Invoke(servers[server], _closed.Token) ?? (_channels[server] ??= Open(servers[server])).Invoker;
+            var local = InProcess?.Invoke(servers[server], _closed.Token);
+            isInProcess = local is not null;
+            return local ?? (_channels[server] ??= Open(servers[server])).Invoker;
         }
     }
 
@@ -95,6 +105,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
         UseProxy = false,
         // A server allows a hundred calls on one connection; more of them would queue behind the long ones.
         EnableMultipleHttp2Connections = true,
+        InitialHttp2StreamWindowSize = StreamWindowBytes,
         KeepAlivePingDelay = TimeSpan.FromSeconds(10),
         KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
     };

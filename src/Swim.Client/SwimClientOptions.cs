@@ -56,8 +56,9 @@ public sealed record SwimClientOptions
     public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long one server may take, beside the wait, where there are several; twice as long in each further round. A single server has the
-    /// whole <see cref="CallTimeout"/>. Default 5 s.
+    /// How long a server may stay silent, in addition to any wait that the call asks for. With several servers, the call then moves on to
+    /// the next one, and this timeout doubles in each round. A single server is sent the request again in case its response was lost, and
+    /// has the whole <see cref="CallTimeout"/> to answer either request. Default 5 s.
     /// </summary>
     public TimeSpan ServerTimeout { get; set; } = TimeSpan.FromSeconds(5);
 

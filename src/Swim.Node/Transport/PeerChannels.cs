@@ -63,6 +63,7 @@ internal sealed class PeerChannels : IDisposable
             // http_proxy is for web pages; no such proxy passes HTTP/2 in clear text on.
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
+            InitialHttp2StreamWindowSize = ServerPool.StreamWindowBytes,
             KeepAlivePingDelay = TimeSpan.FromSeconds(10),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
             ConnectTimeout = Tls is null ? ConnectTimeout : TlsDial.Patience,

@@ -75,23 +75,21 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
         await StartAsync();
         var stored = new List<string>();
 
-        var filling = Assert.ThrowsAsync<SwimException>(async () =>
+        var refusal = await Assert.ThrowsAsync<SwimException>(async () =>
         {
             while (stored.Count < 5_000)
             {
-                var run = await Client.StartAsync($"tasks: [{task}]", new string('x', inputLength));
-                if (!task.Contains("nobody")) await run.EndAsync();
+                var run = await _node.WatchAsync(Client.StartAsync($"tasks: [{task}]", new string('x', inputLength)));
+                if (!task.Contains("nobody")) await _node.WatchAsync(run.EndAsync(), run.Id);
                 stored.Add(run.Id);
             }
         });
-        await _node.WatchAsync(() => filling.WaitAsync(Patience));
 
-        var refusal = await filling;
         Assert.Equal("MEMORY_FULL", refusal.Code);
         Assert.Contains("of the 128 MiB of memory", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("retention of 7d", refusal.Message, StringComparison.Ordinal);
         await StartAsync();
-        await _node.WatchAsync(() => DeleteAsync(stored.Take(stored.Count / 4)));
+        await DeleteAsync(stored.Take(stored.Count / 4));
         Assert.Equal(WorkflowState.Succeeded, (await (await Client.StartAsync(Echo)).EndAsync()).State);
     }
 
@@ -111,9 +109,9 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
     {
         foreach (var run in ids.Select(id => Client.Workflow(id)))
         {
-            await run.CancelAsync();
-            await run.EndAsync();
-            await Client.DeleteAsync(new DeleteWorkflowRequest { WorkflowId = run.Id });
+            await _node.WatchAsync(run.CancelAsync());
+            await _node.WatchAsync(run.EndAsync(), run.Id);
+            await _node.WatchAsync(Client.DeleteAsync(new DeleteWorkflowRequest { WorkflowId = run.Id }));
         }
     }
 

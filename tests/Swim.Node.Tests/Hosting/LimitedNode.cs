@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Swim.Client;
 using Swim.Node.Tests.Disk;
@@ -15,7 +16,9 @@ internal sealed class LimitedNode : IDisposable
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     private readonly TemporaryDirectory _directory = new();
+    private readonly Dictionary<string, int> _calls = [];
     private Process? _process;
+    private ServerAddress _server;
     private Task<string> _log = Task.FromResult("");
 
     public SwimClient Client { get; private set; } = null!;
@@ -38,12 +41,16 @@ internal sealed class LimitedNode : IDisposable
         var ready = await _process.StandardOutput.ReadLineAsync().WaitAsync(Patience) ?? throw Ended();
         Address = $"127.0.0.1:{PortOf("grpc")}";
         Http = new Uri($"http://127.0.0.1:{PortOf("http")}");
+        _server = new ServerAddress("127.0.0.1", PortOf("grpc"));
+        _calls.Clear();
         Client = new SwimClient(new SwimClientOptions
         {
-            Servers = [new ServerAddress("127.0.0.1", PortOf("grpc"))],
+            Servers = [_server],
             RoundsMax = 30,
             // This is longer than the watchdog needs to end a node whose loop stands still, so that its log names the cause.
             CallTimeout = Patience,
+            // A hedged request would hide a lost response.
+            ServerTimeout = Patience,
         });
 
         int PortOf(string name) => int.Parse(Regex.Match(ready, name + @"=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
@@ -75,19 +82,25 @@ internal sealed class LimitedNode : IDisposable
         Assert.True(process.ExitCode == 0, string.Concat(output));
     }
 
-    /// <summary>Runs calls to the node. If one gets no answer, the failure says what the process does and what it has logged.</summary>
-    public async Task WatchAsync(Func<Task> calls)
+    /// <summary>
+    /// Awaits one call. If it stalls, the failure names it, and says whether its response is missing or the workflow
+    /// <paramref name="awaitedId"/> never finished.
+    /// </summary>
+    public async Task<T> WatchAsync<T>(Task<T> call, string? awaitedId = null, [CallerArgumentExpression(nameof(call))] string name = "")
     {
+        var number = _calls[name] = _calls.GetValueOrDefault(name) + 1;
         try
         {
-            await calls();
+            return await call.WaitAsync(Patience);
         }
         catch (Exception silence) when (silence is TimeoutException or SwimException { Code: "TIMEOUT" }
             && _process is { HasExited: false })
         {
-            var report = await ProcessReport.OfAsync(_process.Id, Http);
+            var stall = await StallReport.OfAsync(_server, Http, awaitedId);
+            var threads = await ProcessReport.OfAsync(_process.Id, Http);
             Kill();
-            throw new InvalidOperationException($"The node does not answer.\n{report}{Log[^Math.Min(Log.Length, 4_000)..]}", silence);
+            var log = Log[^Math.Min(Log.Length, 4_000)..];
+            throw new InvalidOperationException($"Call {number} of {name} has stalled.\n{stall}\n{threads}{log}", silence);
         }
     }
 
