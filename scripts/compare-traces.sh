@@ -49,7 +49,8 @@ trace_both() {
 
 trace_default_runs() {
   local scenarios scenario
-  scenarios="$(run_simulator "$WORK/old" --help | sed -nE '/^scenarios:/,$s/^  ([a-z][^ ]*) .*/\1/p' | grep -vxE "$LONG_SCENARIOS")"
+  scenarios="$(run_simulator "$WORK/old" --help | sed -nE '/^scenarios:/,$s/^  ([a-z][^ ]*) .*/\1/p' | grep -vxE "$LONG_SCENARIOS")" ||
+    fail "The old simulator lists no scenarios."
   trace_both --scenario "$(paste -sd, <<<"$scenarios")" --nodes 5 --seed 21
   trace_both --scenario everything,methods --seeds 1-40
   for scenario in crash-10 paused lossy flip-flop unknown-delay; do trace_both --membership "$scenario" --nodes 32; done
