@@ -10,7 +10,7 @@ namespace Swim.Client;
 /// <summary>
 /// Makes calls to whichever server answers. A call goes to the server that answered last, and from there to each next one while the
 /// failure is the server's own; then, after a pause, around again, as long as the call has time and rounds left. One server is asked at
-/// a time. Where there is no other to move on to, <see cref="HedgingInterceptor"/> recovers from a lost response.
+/// a time. With a single server, <see cref="HedgingInterceptor"/> recovers from a lost response.
 /// </summary>
 internal sealed class Caller : IDisposable
 {
@@ -166,7 +166,7 @@ internal sealed class Caller : IDisposable
         }
         catch (SwimException failure) when (failure.Code == CallFailure.Timeout)
         {
-            // The response may be lost. Streams only read, so nothing is lost by abandoning the first one.
+            // The response may be lost. These streams are read-only, so reopening one is safe.
             return await OpenWithinAsync(call, rest, cancel).ConfigureAwait(false);
         }
     }
@@ -234,8 +234,10 @@ internal sealed class Caller : IDisposable
     private CallInvoker HedgedInvokerOf(int server, TimeSpan wait)
     {
         var invoker = _pool.InvokerOf(server, out var isInProcess);
-        return isInProcess ? invoker : invoker.Intercept(new HedgingInterceptor(_options, wait, Log, _pool.AddressOf(server)));
+        return isInProcess ? invoker : invoker.Intercept(new HedgingInterceptor(invoker, _options, wait, HedgeLoggerOf(server)));
     }
+
+    private Action<string> HedgeLoggerOf(int server) => method => ClientLog.SendingAgain(Log, _pool.AddressOf(server), method);
 
     private static AsyncUnaryCall<T> Begin<T>(
         Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, CallInvoker invoker, DateTime deadline, CancellationToken cancel)

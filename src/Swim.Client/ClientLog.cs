@@ -17,7 +17,8 @@ internal static partial class ClientLog
     [LoggerMessage(2004, LogLevel.Warning, "A value does not arrive as it left: {Loss}")]
     public static partial void ValueChanged(ILogger log, string loss);
 
-    [LoggerMessage(2005, LogLevel.Warning, "{Server} has not responded to {Method} within ServerTimeout. Sending the request again")]
+    [LoggerMessage(2005, LogLevel.Warning,
+        "{Server} has not responded to {Method}, so the request is sent again. If the server is only slow, increase ServerTimeout")]
     public static partial void SendingAgain(ILogger log, ServerAddress server, string method);
 
     [LoggerMessage(2009, LogLevel.Warning, "A flow may not do what it seems to: {Doubt}")]

@@ -1,69 +1,87 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
-using Microsoft.Extensions.Logging;
 
 namespace Swim.Client;
 
 /// <summary>
-/// Recovers from a lost response when there is no other server to fail over to. If the server stays silent, the request is sent again
-/// (a hedged request). The original call stays open, so a server that is merely slow still has the whole timeout to answer it.
+/// Recovers from a lost response when there is no other server to fail over to. If the server answers a health check but not the call,
+/// the request is sent again (a hedged request). The original stays open, so a server that is merely slow still has the whole timeout.
 /// </summary>
 /// <remarks>
-/// Requests are safe to repeat, because failover repeats them too. gRPC's own hedging policy doesn't fit: its delay is fixed for a method,
-/// while ours depends on the request.
+/// Requests carry the same keys and IDs as in a failover, so a copy doesn't repeat their work. gRPC's own hedging policy doesn't fit: its
+/// delay is fixed for a method, while ours depends on the request.
 /// </remarks>
+/// <param name="server">Makes the health checks.</param>
 /// <param name="options">The client's timeouts, and its limit on rounds.</param>
 /// <param name="wait">How long the request asks the server to wait before it responds.</param>
-/// <param name="log">Gets a warning for each hedged request.</param>
-/// <param name="server">The server to name in that warning.</param>
-internal sealed class HedgingInterceptor(SwimClientOptions options, TimeSpan wait, ILogger log, ServerAddress server) : Interceptor
+/// <param name="onHedge">Called with the name of the method before each copy is sent.</param>
+internal sealed class HedgingInterceptor(CallInvoker server, SwimClientOptions options, TimeSpan wait, Action<string> onHedge) : Interceptor
 {
-    // A large request may still be uploading, and a second copy would take half of its bandwidth.
+    // A large request may still be uploading, and a copy would take half of its bandwidth.
     private const double SlowLinkBytesPerSecond = 128 * 1024;
 
-    // A server that was slow answers both calls at nearly the same time. The original's response is the better one, because the other
-    // may only say that the work is already done.
+    // A server that was slow answers all calls at nearly the same time. The original's response is the better one, because that of a
+    // copy may only say that the work is already done.
     private static readonly TimeSpan GraceForOriginal = TimeSpan.FromSeconds(1);
 
+    private static readonly Marshaller<byte[]> Bytes = new(static bytes => bytes, static bytes => bytes);
+    private static readonly Method<byte[], byte[]> HealthCheck = new(MethodType.Unary, "grpc.health.v1.Health", "Check", Bytes, Bytes);
+
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
-        TRequest request, ClientInterceptorContext<TRequest, TResponse> context, AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
+        TRequest request,
+        ClientInterceptorContext<TRequest, TResponse> context,
+        AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
     {
         var original = continuation(request, context);
         var uploadTime = TimeSpan.FromSeconds(((IMessage)request).CalculateSize() / SlowLinkBytesPerSecond);
-        var response = FirstResponseAsync(original, SendAgain, wait + uploadTime);
+        var response = ResponseAsync(original, SendCopy, options.ServerTimeout + wait + uploadTime);
         return new(response, original.ResponseHeadersAsync, original.GetStatus, original.GetTrailers, original.Dispose);
 
-        AsyncUnaryCall<TResponse> SendAgain()
+        AsyncUnaryCall<TResponse> SendCopy()
         {
-            ClientLog.SendingAgain(log, server, context.Method.Name);
+            onHedge(context.Method.Name);
             return continuation(request, context);
         }
     }
 
-    private async Task<T> FirstResponseAsync<T>(AsyncUnaryCall<T> original, Func<AsyncUnaryCall<T>> sendAgain, TimeSpan expectedDelay)
+    private async Task<T> ResponseAsync<T>(AsyncUnaryCall<T> original, Func<AsyncUnaryCall<T>> sendCopy, TimeSpan delay)
     {
-        for (var sent = 1; sent < options.RoundsMax; sent++)
+        // This also completes when the call fails. Once a response has begun, it may take as long as it needs to download.
+        var responded = original.ResponseHeadersAsync;
+        await WaitAtMostAsync(responded, delay).ConfigureAwait(false);
+        for (var round = 1; round < options.RoundsMax && !responded.IsCompleted; round++)
         {
-            if (await RespondsWithinAsync(original, options.ServerTimeout + expectedDelay).ConfigureAwait(false)) break;
+            if (!await AnswersOnlyOtherCallsAsync(responded).ConfigureAwait(false)) continue;
 
-            using var hedge = sendAgain();
-            await Task.WhenAny(original.ResponseHeadersAsync, hedge.ResponseAsync).ConfigureAwait(false);
-            if (await RespondsWithinAsync(original, GraceForOriginal).ConfigureAwait(false)) break;
+            using var copy = sendCopy();
+            await WaitAtMostAsync(Task.WhenAny(responded, copy.ResponseHeadersAsync), delay).ConfigureAwait(false);
+            if (!copy.ResponseHeadersAsync.IsCompleted) continue;
 
-            // A transient failure such as BUSY says nothing about the original call, which may still succeed.
-            if (hedge.ResponseAsync.Exception?.InnerException is RpcException failure && CallFailure.IsOfThisServer(failure)) continue;
-            return await hedge.ResponseAsync.ConfigureAwait(false);
+            // The original gets more time after an error, because its own work may be the reason why the copy was rejected.
+            await Task.WhenAny(responded, copy.ResponseAsync).ConfigureAwait(false);
+            var grace = copy.ResponseAsync.IsCompletedSuccessfully ? GraceForOriginal : options.ServerTimeout;
+            await WaitAtMostAsync(responded, grace).ConfigureAwait(false);
+            if (!responded.IsCompletedSuccessfully && IsFinal(copy.ResponseAsync)) return await copy.ResponseAsync.ConfigureAwait(false);
         }
 
         return await original.ResponseAsync.ConfigureAwait(false);
     }
 
-    // Once the headers have arrived, the response isn't lost, however long its body takes. A failure of the call counts as a response.
-    private async Task<bool> RespondsWithinAsync<T>(AsyncUnaryCall<T> call, TimeSpan timeout)
+    // A frozen server must not get a copy: when it resumes, it could handle the copy before the original.
+    private async Task<bool> AnswersOnlyOtherCallsAsync(Task responded)
     {
-        Task headers = call.ResponseHeadersAsync;
-        await headers.WaitAsync(timeout, options.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return headers.IsCompleted;
+        using var check = server.AsyncUnaryCall(HealthCheck, null, default, []);
+        await WaitAtMostAsync(Task.WhenAny(responded, check.ResponseHeadersAsync), options.ServerTimeout).ConfigureAwait(false);
+        if (!check.ResponseHeadersAsync.IsCompleted) return false;
+        await WaitAtMostAsync(responded, GraceForOriginal).ConfigureAwait(false);
+        return !responded.IsCompleted;
     }
+
+    // A transient failure such as BUSY says nothing about the original, which may still succeed.
+    private static bool IsFinal(Task response) => response.IsCompletedSuccessfully
+        || (response.Exception?.InnerException is RpcException failure && !CallFailure.IsOfThisServer(failure));
+
+    private async Task WaitAtMostAsync(Task task, TimeSpan timeout) =>
+        await task.WaitAsync(timeout, options.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

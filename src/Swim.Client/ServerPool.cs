@@ -11,7 +11,8 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
 {
     // Kestrel can lose the response that follows one which filled its HTTP/2 stream window: a window update that races with the last
     // write leaves the pooled stream marked as scheduled, and its next response is never written
-    // (https://github.com/dotnet/aspnetcore/issues/53736). A node pages its responses to stay below this size.
+    // (https://github.com/dotnet/aspnetcore/issues/53736). Unary responses are paged to stay below this size, although a
+    // stream with a slow reader can still fill it.
     public const int StreamWindowBytes = 4 * 1024 * 1024;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);

@@ -58,13 +58,14 @@ public sealed record SwimClientOptions
     /// <summary>
     /// How long a server may stay silent, in addition to any wait that the call asks for. With several servers, the call then moves on to
     /// the next one, and this timeout doubles in each round. A single server is sent the request again in case its response was lost, and
-    /// has the whole <see cref="CallTimeout"/> to answer either request. Default 5 s.
+    /// still has the whole <see cref="CallTimeout"/> to answer. Default 5 s.
     /// </summary>
     public TimeSpan ServerTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// How often a call goes over the servers at most, first time included, while each is away, slow or answers UNAVAILABLE. Between rounds
-    /// the call pauses. Other failures are never tried again. Default 4.
+    /// the call pauses. Other failures are never tried again. This also limits how often a request is sent to a single server that
+    /// stays silent. Default 4.
     /// </summary>
     public int RoundsMax { get; set; } = 4;
 

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
-using Microsoft.Extensions.Logging.Abstractions;
+using Grpc.Net.Client;
 using Swim.Client.Tests.Fakes;
 using Swim.V1;
 using Xunit;
@@ -10,10 +10,14 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Tests;
 
 /// <summary>Sending a request again must not harm a call to a server that is merely slow. Time passes only when a test says so.</summary>
-public sealed class HedgingTests
+public sealed class HedgingTests : IDisposable
 {
+    private readonly GrpcChannel _unusedChannel = GrpcChannel.ForAddress(FakeNode.NobodyAt().Uri);
+    private readonly HealthChecks _health = new();
     private readonly ManualClock _clock = new();
     private readonly Channel<PendingCall> _sent = Channel.CreateUnbounded<PendingCall>();
+
+    public void Dispose() => _unusedChannel.Dispose();
 
     [Theory]
     [InlineData(0, 0, 5)]
@@ -29,10 +33,8 @@ public sealed class HedgingTests
     [Fact]
     public async Task The_response_to_the_original_wins_if_it_follows_closely()
     {
-        var result = Start();
-        var original = await NextCallAsync();
-        await _clock.FireAsync();
-        (await NextCallAsync()).Respond("already done");
+        var (result, original) = await StartOverdueAsync();
+        (await AwaitCopyAsync()).Respond("already done");
         await _clock.NextTimerAsync();
 
         original.Respond("done");
@@ -41,23 +43,47 @@ public sealed class HedgingTests
     }
 
     [Fact]
+    public async Task The_response_to_a_copy_counts_if_the_original_then_times_out()
+    {
+        var (result, original) = await StartOverdueAsync();
+        (await AwaitCopyAsync()).Respond("already done");
+        await _clock.NextTimerAsync();
+
+        original.Headers.SetException(new RpcException(new Status(StatusCode.DeadlineExceeded, "")));
+
+        Assert.Equal("already done", await result);
+    }
+
+    [Fact]
     public async Task Rejected_copies_leave_the_original_open_and_are_limited()
     {
-        var result = Start(rounds: 3);
-        var original = await NextCallAsync();
-        for (var copy = 0; copy < 2; copy++)
+        var (result, original) = await StartOverdueAsync(rounds: 3);
+        for (var round = 1; round < 3; round++)
         {
+            var copy = await AwaitCopyAsync();
+            copy.Body.SetException(FakeNode.Refusal(StatusCode.ResourceExhausted, "BUSY", "Later.", retryable: true));
+            copy.Headers.SetResult([]);
             await _clock.FireAsync();
-            var hedge = await NextCallAsync();
-            hedge.Body.SetException(FakeNode.Refusal(StatusCode.ResourceExhausted, "BUSY", "Later.", retryable: true));
-            await _clock.FireAsync();
-            await hedge.Disposed.Task;
+            await copy.Disposed.Task;
         }
 
         original.Respond("done");
 
         Assert.Equal("done", await result);
         Assert.Equal((0, 0), (_sent.Reader.Count, _clock.Pending));
+    }
+
+    [Fact]
+    public async Task A_frozen_server_gets_no_copy()
+    {
+        _health.IsFrozen = true;
+        var (result, original) = await StartOverdueAsync();
+        for (var round = 1; round < 4; round++) await _clock.FireAsync();
+
+        original.Respond("done");
+
+        Assert.Equal("done", await result);
+        Assert.Equal(0, _sent.Reader.Count);
     }
 
     [Fact]
@@ -74,13 +100,28 @@ public sealed class HedgingTests
         Assert.Equal(0, _sent.Reader.Count);
     }
 
+    private async Task<(Task<string> Result, PendingCall Original)> StartOverdueAsync(int rounds = 4)
+    {
+        var result = Start(rounds: rounds);
+        await _clock.FireAsync();
+        return (result, await NextCallAsync());
+    }
+
+    // Ends the grace period after the health check, and leaves the timer of the copy unfired.
+    private async Task<PendingCall> AwaitCopyAsync()
+    {
+        await _clock.FireAsync();
+        await _clock.NextTimerAsync();
+        return await NextCallAsync();
+    }
+
     private Task<string> Start(int waitSeconds = 0, int bytes = 0, int rounds = 4)
     {
         var options = new SwimClientOptions { Clock = _clock, RoundsMax = rounds };
         var method = new Method<SubmitWorkflowRequest, string>(
             MethodType.Unary, "service", "method", new(static _ => [], SubmitWorkflowRequest.Parser.ParseFrom), Marshallers.StringMarshaller);
         var context = new ClientInterceptorContext<SubmitWorkflowRequest, string>(method, null, default);
-        return new HedgingInterceptor(options, TimeSpan.FromSeconds(waitSeconds), NullLogger.Instance, FakeNode.NobodyAt())
+        return new HedgingInterceptor(_unusedChannel.Intercept(_health), options, TimeSpan.FromSeconds(waitSeconds), static _ => { })
             .AsyncUnaryCall(new SubmitWorkflowRequest { Document = new string('x', bytes) }, context, (_, _) => Send()).ResponseAsync;
     }
 
@@ -92,6 +133,20 @@ public sealed class HedgingTests
     }
 
     private Task<PendingCall> NextCallAsync() => _sent.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+
+    private sealed class HealthChecks : Interceptor
+    {
+        public bool IsFrozen { get; set; }
+
+        public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
+            TRequest request,
+            ClientInterceptorContext<TRequest, TResponse> context,
+            AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
+        {
+            var headers = IsFrozen ? new TaskCompletionSource<Metadata>().Task : Task.FromResult(Metadata.Empty);
+            return new(new TaskCompletionSource<TResponse>().Task, headers, static () => default, static () => [], static () => { });
+        }
+    }
 
     private sealed class PendingCall
     {
