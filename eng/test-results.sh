@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by scripts/test.sh: counts and reports what the test hosts have written. Needs ROOT (eng/env.sh).
 
-readonly RESULTS="$ROOT/artifacts/tests"
+RESULTS="$ROOT/artifacts/tests"
 passed=0 failed=0 skipped=0
 
 # One attribute of the <Counters> line of a result file; 0 if the file or the line is missing.
@@ -11,8 +11,8 @@ counter() {
   echo "${value:-0}"
 }
 
-# count_results PROJECT STATUS FILTER. A host that crashed or hung leaves no file, no counts, or only those of the tests before it: each is
-# a failure. Only a filter may leave a project without tests.
+# count_results PROJECT STATUS MAY_BE_EMPTY. A host that crashed or hung leaves no file, no counts, or only those of the tests before it:
+# each is a failure. So is a project without tests, unless MAY_BE_EMPTY is set.
 count_results() {
   local name="$1" trx="$RESULTS/$1.trx" status="$2" total executed good bad
   total="$(counter "$trx" total)" executed="$(counter "$trx" executed)" good="$(counter "$trx" passed)"
@@ -54,11 +54,11 @@ report_coverage() {
   echo "Each line: $report/index.html"
 }
 
-# Succeeds if a test has passed and none has failed. scripts/check.sh prints the counts after its other steps.
+# Succeeds if a test has passed and none has failed. scripts/check.sh adds up the counts.
 report_counts() {
   local summary="$passed passed, $failed failed"
   if ((skipped > 0)); then summary+=", $skipped skipped"; fi
   if ((passed + failed + skipped == 0)); then echo "No test matches the filter." >&2; fi
-  if [[ -n ${SWIM_TEST_COUNTS:-} ]]; then echo "$summary" >"$SWIM_TEST_COUNTS"; else echo "$summary"; fi
+  echo "$summary" | tee -a "$RESULTS/summary" "${SWIM_TEST_COUNTS:-/dev/null}"
   ((failed == 0 && passed > 0))
 }

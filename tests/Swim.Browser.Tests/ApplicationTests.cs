@@ -22,6 +22,7 @@ public sealed class ApplicationTests(Chromium chromium)
     private readonly TaskCompletionSource _mayFail = new();
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_handler_shows_its_progress_and_log_while_it_runs_and_then_its_stack_trace()
     {
         await using var app = await StartAsync();

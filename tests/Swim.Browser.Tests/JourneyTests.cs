@@ -53,6 +53,7 @@ public sealed class JourneyTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_killed_node_is_seen_and_what_both_sides_ran_is_shown_after_the_merge()
     {
         using var nodes = new NodeProcesses();
@@ -88,6 +89,7 @@ public sealed class JourneyTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task With_TLS_a_login_leads_to_the_page_that_was_asked_for_with_the_buttons_of_its_token()
     {
         using var nodes = new NodeProcesses();

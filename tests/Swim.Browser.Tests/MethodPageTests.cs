@@ -14,6 +14,7 @@ public sealed class MethodPageTests(Chromium chromium)
     private const string Markup = "<img src=x onerror=alert(1)>";
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_run_shows_its_steps_and_follows_an_approval()
     {
         await using var app = await StartAsync();
@@ -47,6 +48,7 @@ public sealed class MethodPageTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_blocked_run_is_on_the_first_screen_with_its_cause()
     {
         await using var app = await StartAsync();
@@ -91,6 +93,7 @@ public sealed class MethodPageTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task Ten_thousand_steps_come_in_pages_and_the_open_one_is_a_click_away()
     {
         await using var app = await StartAsync();

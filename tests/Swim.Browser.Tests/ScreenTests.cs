@@ -11,6 +11,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     [BrowserTheory]
     [InlineData(1280, ColorScheme.Light)]
     [InlineData(400, ColorScheme.Dark)]
+    [Trait("Speed", "Long")]
     public async Task Every_screen_is_usable(int width, ColorScheme scheme)
     {
         await using var tab = await chromium.OpenAsync(
@@ -32,6 +33,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
 
     /// <summary>With SWIM_SCREENSHOT=1 it also makes the picture of the README.</summary>
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task The_first_screen_counts_what_needs_a_person_and_a_click_filters()
     {
         await using var tab = await chromium.OpenAsync(room.Address, new() { ViewportSize = new() { Width = 1200, Height = 1000 } });
@@ -58,6 +60,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task The_filter_is_in_the_address()
     {
         (string Query, string[] Names)[] filters =
@@ -116,6 +119,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task An_action_for_a_filter_touches_what_its_dialog_has_listed_and_nothing_that_came_later()
     {
         const string Asking = "{ name: ask, tasks: [{ id: a, wait_for: { event: go } }] }";
@@ -157,6 +161,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_schedule_is_triggered_and_paused_and_its_ticks_are_in_the_chosen_zone()
     {
         const string Document = "{ name: tidy, tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }] }";
@@ -173,6 +178,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_change_keeps_the_focus_and_what_was_typed_and_Escape_leaves_a_dialog()
     {
         await using var tab = await chromium.OpenAsync(room.Address);

@@ -100,7 +100,7 @@ public sealed class FaultyServerTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task The_time_of_a_call_is_one_budget_over_all_its_tries()
     {
         await using var node = await FakeNode.StartAsync();

@@ -55,7 +55,7 @@ public sealed class FollowingTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_server_that_accepts_no_stream_is_left_for_the_next()
     {
         await using var silent = await FakeNode.StartAsync();
@@ -106,6 +106,7 @@ public sealed class FollowingTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Servers_that_make_no_sense_are_endured_only_for_so_long()
     {
         await using var node = await FakeNode.StartAsync();

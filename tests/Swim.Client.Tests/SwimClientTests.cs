@@ -64,7 +64,7 @@ public sealed class SwimClientTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_server_that_does_not_answer_in_time_is_left_for_the_next()
     {
         await using var slow = await FakeNode.StartAsync();

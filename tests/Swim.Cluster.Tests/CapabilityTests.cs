@@ -73,6 +73,7 @@ public sealed class CapabilityTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_program_waits_until_a_node_that_allows_it_is_back()
     {
         await using var cluster = await TestCluster.StartAsync(3, static (node, options) => options with { AllowShell = node == 2 });

@@ -11,6 +11,7 @@ public sealed class CentreTests
     private const string Waiting = "name: x\ntasks: [{ id: a, wait_for: { event: go } }]";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_workflow_goes_on_while_the_cluster_gets_a_centre_and_loses_it()
     {
         var mode = OrchestratorMode.Decentralized;

@@ -10,6 +10,7 @@ namespace Swim.Cluster.Tests;
 public sealed class ClientTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_result_is_waited_for_while_the_node_that_is_asked_ends_and_so_does_the_next()
     {
         await using var cluster = await TestCluster.StartAsync(3);

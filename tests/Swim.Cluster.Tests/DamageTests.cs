@@ -16,6 +16,7 @@ public sealed class DamageTests
     private static readonly SubmitWorkflowRequest Echo = new() { Document = "name: echo\ntasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]" };
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_one_node_can_no_longer_read_it_gets_from_the_others()
     {
         await using var cluster = await TestCluster.StartAsync(3);

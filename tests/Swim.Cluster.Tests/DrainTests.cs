@@ -35,6 +35,7 @@ public sealed class DrainTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_runs_finishes_where_it_runs_and_what_waits_begins_after_the_drain()
     {
         await using var cluster = await TestCluster.StartAsync(1, static (_, options) => options with { Slots = 2 });

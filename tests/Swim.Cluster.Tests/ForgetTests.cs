@@ -17,6 +17,7 @@ public sealed class ForgetTests
     private static readonly ForgettingOptions _seconds = new() { Retention = TimeSpan.FromMinutes(10), Grace = TimeSpan.FromSeconds(4), HintTtl = TimeSpan.FromSeconds(1) };
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_is_past_its_retention_is_gone_on_every_node_and_the_rest_is_not()
     {
         await using var cluster = await TestCluster.StartAsync(3, static (_, options) => options with { Forgetting = _seconds });

@@ -26,6 +26,7 @@ public sealed partial class HttpTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_follower_goes_on_at_another_node_with_its_last_event_id()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -18,6 +18,7 @@ public sealed class LeaveTests
     private const int Workflows = 30;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_was_acked_stays_when_a_node_leaves_and_its_disk_holds_no_cell()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -47,6 +48,7 @@ public sealed class LeaveTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_node_waits_for_an_owner_that_is_down_says_so_and_may_stay()
     {
         await using var cluster = await TestCluster.StartAsync(3);

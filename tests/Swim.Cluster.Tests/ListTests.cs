@@ -10,6 +10,7 @@ namespace Swim.Cluster.Tests;
 public sealed class ListTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Every_node_pages_through_all_workflows_also_after_one_of_five_is_gone()
     {
         await using var cluster = await TestCluster.StartAsync(5);

@@ -41,6 +41,7 @@ public sealed class LookTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_ring_tells_shares_and_the_owners_of_a_workflow_alike_on_every_node()
     {
         await using var cluster = await TestCluster.StartAsync(4);

@@ -14,6 +14,7 @@ public sealed class ReachTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Nodes_that_drop_each_others_packets_hold_each_other_alive_over_gRPC_and_say_so()
     {
         // Nothing that one seals is opened by the other: as with a wall between them that lets TCP through.

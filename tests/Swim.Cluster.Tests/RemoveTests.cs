@@ -11,6 +11,7 @@ namespace Swim.Cluster.Tests;
 public sealed class RemoveTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_removed_member_leaves_the_ring_of_every_node_and_comes_back_as_a_newcomer()
     {
         await using var cluster = await TestCluster.StartAsync(4);

@@ -33,6 +33,7 @@ public sealed class RestartTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Nodes_that_start_again_find_out_how_far_their_writes_have_spread()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -51,6 +51,7 @@ public sealed class SampleTests(SampleTests.Node node) : IClassFixture<SampleTes
 
     [PythonTheory]
     [MemberData(nameof(Forms))]
+    [Trait("Speed", "Long")]
     public async Task Orders_gives_the_same_sums_for_a_file_with(string form, Func<string, string> change)
     {
         foreach (var encoding in new Encoding[] { new UTF8Encoding(false), new UTF8Encoding(true), Encoding.Unicode })
@@ -66,6 +67,7 @@ public sealed class SampleTests(SampleTests.Node node) : IClassFixture<SampleTes
 
     [PythonTheory]
     [MemberData(nameof(Faults))]
+    [Trait("Speed", "Long")]
     public async Task Orders_names_what_it_cannot_read(string file, string text, string by, string says)
     {
         var run = await node.RunOrdersAsync(Utf8(file == "orders.csv" ? Orders.Replace(text, by) : Orders), Utf8(file == "orders.csv" ? Customers : Customers.Replace(text, by)));

@@ -24,6 +24,7 @@ public sealed class WatchTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
+    [Trait("Speed", "Long")]
     public async Task A_follower_sees_every_task_begin_and_end_in_order_from_any_node(int nodes)
     {
         await using var cluster = await TestCluster.StartAsync(nodes);
@@ -45,6 +46,7 @@ public sealed class WatchTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_follower_goes_on_at_another_node_when_its_own_stops()
     {
         await using var cluster = await TestCluster.StartAsync(3);

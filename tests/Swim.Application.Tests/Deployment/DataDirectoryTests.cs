@@ -44,6 +44,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_directory_that_stays_taken_ends_the_application_at_once_or_after_the_wait()
     {
         await using var all = new Instances();
@@ -93,6 +94,7 @@ public sealed class DataDirectoryTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task A_node_whose_directory_vanishes_refuses_jobs_and_is_unhealthy(bool isIdle)
     {
         await using var all = new Instances();
@@ -174,6 +176,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_first_instance_that_waits_for_its_seeds_says_how_to_bootstrap()
     {
         using var nobody = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -208,6 +211,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Jobs_are_also_lost_where_the_other_ephemeral_member_is_dead()
     {
         await using var all = new Instances();

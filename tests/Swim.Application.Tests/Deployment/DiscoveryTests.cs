@@ -34,6 +34,7 @@ public sealed class DiscoveryTests(Databases databases)
     private string _connection = "";
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task Five_instances_that_start_at_once_found_one_cluster(string kind)
     {
         await using var all = await DeployAsync(kind);
@@ -67,6 +68,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Members_work_and_restart_without_the_database_and_a_new_instance_waits_for_it()
     {
         await using var all = await DeployAsync();
@@ -115,6 +117,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Theory, InlineData("on"), InlineData("off")]
+    [Trait("Speed", "Long")]
     public async Task Only_an_instance_with_the_same_keys_joins(string tls)
     {
         await using var all = await DeployAsync();
@@ -132,6 +135,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Two_clusters_with_data_are_reported_and_only_seeds_merge_them()
     {
         await using var all = await DeployAsync();
@@ -155,6 +159,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_new_instance_with_seeds_joins_their_cluster_and_not_the_listed_one()
     {
         await using var all = await DeployAsync();
@@ -169,6 +174,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Members_whose_addresses_have_all_changed_find_each_other_again()
     {
         await using var all = await DeployAsync();
@@ -181,6 +187,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_listed_address_that_has_passed_to_another_deployment_is_not_joined()
     {
         await using var all = await DeployAsync();
@@ -196,6 +203,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData]
+    [Trait("Speed", "Long")]
     public async Task A_missing_table_says_what_to_do_and_may_come_later(string kind)
     {
         await using var all = await DeployAsync(kind, hasTable: false);
@@ -209,6 +217,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Theory, InlineData("Swim:Node:Bootstrap=true"), InlineData("environment=Development")]
+    [Trait("Speed", "Long")]
     public async Task After_the_loss_of_the_only_disk_a_new_cluster_needs_permission(string permission)
     {
         await using var all = await DeployAsync();
@@ -222,6 +231,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Without_permission_a_new_instance_says_what_to_do_and_joins_when_a_member_returns()
     {
         await using var all = await DeployAsync();
@@ -262,6 +272,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_dead_ephemeral_member_is_removed_and_a_dead_ephemeral_cluster_is_founded_anew()
     {
         await using var all = await DeployAsync();
@@ -290,6 +301,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_ephemeral_member_acknowledges_a_sole_copy_only_once_its_entry_says_so()
     {
         await using var all = await DeployAsync();

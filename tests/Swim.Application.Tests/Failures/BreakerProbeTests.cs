@@ -7,6 +7,7 @@ public sealed class BreakerProbeTests
     private static readonly FlowStep<int, int> Guarded = Billing.Shipping.WithRetry(100).WithCircuitBreaker();
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Retries_of_bad_inputs_do_not_lengthen_the_wait_of_good_ones()
     {
         await using var cluster = Failing(out var journal);

@@ -76,6 +76,7 @@ public sealed class WaitTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task In_a_loop_each_element_waits_for_its_own_event()
     {
         await using var cluster = Clusters.Mailing(out _);

@@ -60,9 +60,11 @@ public sealed class ParameterTests
     public static TheoryData<string> Names => [.. Types.Keys];
 
     [Theory, MemberData(nameof(Names))]
+    [Trait("Speed", "Long")]
     public Task A_value_arrives_in_every_signature(string type) => Types[type]();
 
     [Fact, Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task Large_values_arrive_in_every_signature()
     {
         await Of<byte[]>([new byte[1 << 20]])();
@@ -71,6 +73,7 @@ public sealed class ParameterTests
     }
 
     [Fact, Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_dictionary_goes_whole_only_where_a_node_could_not_resolve_its_members()
     {
         await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Carrier<Dictionary<string, bool>>>());

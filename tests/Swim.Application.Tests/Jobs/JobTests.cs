@@ -120,6 +120,7 @@ public sealed class JobTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Delayed_jobs_do_not_count_against_the_queue()
     {
         await using var cluster = Clusters.Mailing(out var journal, static swim =>
@@ -162,6 +163,7 @@ public sealed class JobTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Arguments_that_no_task_can_take_are_refused_at_the_call_and_needless_escapes_do_not_count()
     {
         await using var cluster = Clusters.Mailing(out var journal, static swim => swim.Configure(static o => o.Json.Encoder = null));

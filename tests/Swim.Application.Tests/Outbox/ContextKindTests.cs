@@ -16,6 +16,7 @@ public sealed class ContextKindTests(Databases databases)
     [Theory]
     [InlineData("scoped"), InlineData("pool"), InlineData("factory"), InlineData("pooled factory")]
     [InlineData("OnConfiguring"), InlineData("new")]
+    [Trait("Speed", "Long")]
     public async Task A_job_has_the_json_options_and_the_names_of_the_application(string kind)
     {
         var connection = await databases.NewAsync(Databases.Sqlite);
@@ -73,6 +74,7 @@ public sealed class ContextKindTests(Databases databases)
     }
 
     [Theory, PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task Conventions_that_limit_texts_cost_only_the_trace_and_portable_columns_keep_it(string kind)
     {
         using var request = new Activity("request").Start();

@@ -10,6 +10,7 @@ namespace Swim.Application.Tests.Outbox;
 public sealed class HeldRowTests(Databases databases)
 {
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task Jobs_run_at_once_and_only_once_though_the_nodes_are_up_in_turn(string kind)
     {
         await using var shop = await HoldingAsync(await databases.NewAsync(kind), 3);
@@ -59,6 +60,7 @@ public sealed class HeldRowTests(Databases databases)
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task A_held_row_runs_when_its_node_is_removed_or_replaced(bool isRemoved)
     {
         var connection = await databases.NewAsync(Databases.Sqlite);

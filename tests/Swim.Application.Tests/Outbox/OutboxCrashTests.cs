@@ -12,6 +12,7 @@ public sealed class OutboxCrashTests(Databases databases)
     private const int Killed = 128 + 9;
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task No_job_is_lost_and_no_row_starts_two_though_relays_are_killed_and_three_run_at_once(string kind)
     {
         var connection = await databases.NewAsync(kind);

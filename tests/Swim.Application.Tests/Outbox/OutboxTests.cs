@@ -97,6 +97,7 @@ public sealed class OutboxTests(Databases databases)
     }
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task A_refused_row_keeps_its_error_lets_others_pass_and_goes_when_it_is_taken(string kind)
     {
         await using var cluster = Start(await databases.NewAsync(kind));

@@ -21,6 +21,7 @@ public sealed class RowOwnerTests(Databases databases) : IDisposable
     public void Dispose() => _data.Delete(recursive: true);
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task Rows_of_another_cluster_block_nothing_are_reported_and_can_be_adopted(string kind)
     {
         var connection = await databases.NewAsync(kind);
@@ -75,6 +76,7 @@ public sealed class RowOwnerTests(Databases databases) : IDisposable
     }
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task Two_idle_clusters_of_one_name_notice_each_other_until_one_stops(string kind)
     {
         var connection = await databases.NewAsync(kind);

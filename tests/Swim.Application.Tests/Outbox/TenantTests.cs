@@ -23,6 +23,7 @@ public sealed class TenantTests(Databases databases) : IDisposable
     public void Dispose() => _log.Dispose();
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task A_database_that_is_not_listed_is_reported_until_it_is(string kind)
     {
         await CreateAsync(kind, "north", "south");

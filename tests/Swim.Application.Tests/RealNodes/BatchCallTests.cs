@@ -51,6 +51,7 @@ public sealed class BatchCallTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_thousand_long_refusals_fit_the_answer_that_a_stock_client_takes()
     {
         await using var app = await TestApp.NodeAsync(static _ => { });

@@ -73,6 +73,7 @@ public sealed class CostTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_delayed_job_keeps_little_memory()
     {
         const int Jobs = 20_000;

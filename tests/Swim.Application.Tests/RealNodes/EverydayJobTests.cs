@@ -31,6 +31,7 @@ public sealed class EverydayJobTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Concurrent_callers_store_one_job_and_a_batch_keeps_its_order()
     {
         var journal = new Journal();

@@ -105,6 +105,7 @@ public sealed class OwnClientTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Messages_name_settings_and_not_flags()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -137,6 +138,7 @@ public sealed class OwnClientTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Time_at_a_breakpoint_counts_only_without_a_debugger()
     {
         List<Task<V1.Task>> runs = [StandStillAsync(isDebugged: false, new())];

@@ -8,6 +8,7 @@ public sealed class CatchUpTests
     [Theory]
     [InlineData(1, 5, 15, ScheduleOverlap.Skip), InlineData(1, 5, 15, ScheduleOverlap.CancelRunning)]
     [InlineData(1, 1, 5, ScheduleOverlap.Skip), InlineData(1, 1, 100, ScheduleOverlap.Skip), InlineData(3, 2, 1, ScheduleOverlap.Skip)]
+    [Trait("Speed", "Long")]
     public async Task Each_tick_of_a_stop_runs_and_the_schedule_is_on_time_again(int nodes, int period, int stop, ScheduleOverlap overlap)
     {
         var options = new ScheduleOptions { CatchUp = ScheduleCatchUp.All, Overlap = overlap };
@@ -30,6 +31,7 @@ public sealed class CatchUpTests
     }
 
     [Theory, InlineData(55, 10), InlineData(115, 10), InlineData(55, 45)]
+    [Trait("Speed", "Long")]
     public async Task A_run_that_hangs_is_still_cancelled_by_each_tick_after_a_stop(int stopAt, int stop)
     {
         var hanging = Flow.Step((Mailer m, int order) => m.Send(order)).Delay(TimeSpan.FromDays(1));

@@ -47,6 +47,7 @@ public sealed class StalledScheduleTests : IDisposable
     }
 
     [Theory, InlineData(ScheduleOverlap.Skip), InlineData(ScheduleOverlap.Queue)]
+    [Trait("Speed", "Long")]
     public async Task Ticks_that_have_no_run_for_an_hour_are_reported_until_the_run_is_out_of_the_way(ScheduleOverlap overlap)
     {
         await using var cluster = Logging(swim => swim.AddSchedule("stock", "0 */3 * * *", Endless, 1, new() { Overlap = overlap }));

@@ -138,6 +138,7 @@ public sealed class TestClockTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task After_days_of_frequent_ticks_each_has_run_on_time_and_old_runs_have_expired()
     {
         const int TicksPerDay = 288;

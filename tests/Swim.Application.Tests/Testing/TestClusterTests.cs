@@ -77,6 +77,7 @@ public sealed class TestClusterTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
+    [Trait("Speed", "Long")]
     public async Task Exploring_finds_a_handler_that_ignores_its_key_and_the_seed_repeats_it(int nodes)
     {
         var first = new SwimTestOptions { Nodes = nodes };
@@ -91,6 +92,7 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_seed_repeats_a_run_exactly_and_another_does_not()
     {
         var runs = await Task.WhenAll(RunAsync(5), RunAsync(5), RunAsync(6));
@@ -162,6 +164,7 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_handler_that_hangs_fails_the_test_by_its_name()
     {
         var options = new SwimTestOptions { HandlerPatience = TimeSpan.FromSeconds(5) };
@@ -175,6 +178,7 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Waiting_for_a_result_that_needs_time_says_what_to_do()
     {
         await using var cluster = Clusters.Mailing(out _, options: new() { HandlerPatience = TimeSpan.FromSeconds(5) });

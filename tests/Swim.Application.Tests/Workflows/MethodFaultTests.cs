@@ -40,6 +40,7 @@ public sealed class MethodFaultTests
     }
 
     [Theory, InlineData(1, 10), InlineData(2, 4), InlineData(3, 4), Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public Task Under_random_faults_a_charge_with_varying_values_has_one_key(int nodes, int seeds) =>
         SwimTestCluster.ExploreAsync(seeds, new() { Nodes = nodes }, static async options =>
         {

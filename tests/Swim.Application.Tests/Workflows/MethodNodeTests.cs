@@ -34,6 +34,7 @@ public sealed class MethodNodeTests(Databases databases)
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task Corrected_code_continues_a_blocked_run_from_a_journal_of_several_pages(bool isInWorker)
     {
         const string Name = nameof(MethodNodeTests);
@@ -89,6 +90,7 @@ public sealed class MethodNodeTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_run_that_a_malformed_signal_blocks_shows_in_the_health_and_can_be_cancelled()
     {
         await using var app = await TestApp.NodeAsync(Add);

@@ -34,6 +34,7 @@ public sealed class BackupCommandTests(BackupCommandTests.Shop shop) : IClassFix
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_restored_node_starts_only_under_its_name_and_is_paused_until_the_resume()
     {
         var restore = await RestoreAsync(shop.File);

@@ -63,7 +63,7 @@ public sealed class CompletionTests
     [InlineData("swim run --format=y", "yaml")]
     [InlineData("swim context ", "add use remove list current")]
     [InlineData("swim run /dev/nul", "")]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task Bash_completes_with_the_script_it_loads(string line, string expected)
     {
         // COMP_WORDS as bash fills them: it breaks words at the characters of COMP_WORDBREAKS too.

@@ -50,6 +50,7 @@ public sealed class DamagedHistoryTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Sealed_runs_outlive_the_loss_of_their_index()
     {
         var ids = await SealJobsAsync();

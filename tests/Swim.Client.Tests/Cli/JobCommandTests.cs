@@ -11,6 +11,7 @@ public sealed class JobCommandTests : DevNodeTests
     private const string Quick = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_key_is_skipped_replaced_and_cancelled()
     {
         var first = await SubmitAsync(Later, "--key k --if-key-exists skip_while_open");
@@ -26,6 +27,7 @@ public sealed class JobCommandTests : DevNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_continuation_with_a_header_follows_a_job_that_is_moved()
     {
         var parent = await SubmitAsync(Later, "--key parent");

@@ -19,7 +19,7 @@ public sealed partial class NodeCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_node_says_where_it_answers_runs_what_is_submitted_and_ends_when_told()
     {
         using var stop = new CancellationTokenSource();

@@ -10,6 +10,7 @@ public sealed class ScheduleCommandTests : DevNodeTests
     private const string Waiting = "tasks: [{ id: a, wait_for: { event: never } }]";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Create_and_get_say_it_in_words_with_the_weekdays_of_its_zone_and_warn()
     {
         var created = await ScheduleAsync("create", "s", "-", "--cron", "0 0 0 ? * 2", "--zone", "Asia/Tokyo");
@@ -23,6 +24,7 @@ public sealed class ScheduleCommandTests : DevNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_tick_waits_for_a_triggered_run_that_counts()
     {
         await ScheduleAsync("create", "s", "-", "--cron", "0 0 * 2 MON#5");

@@ -17,6 +17,7 @@ public sealed class TraceExportTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_node_sends_the_spans_of_workflow_and_attempt_before_it_ends()
     {
         var bodies = new ConcurrentQueue<string>();

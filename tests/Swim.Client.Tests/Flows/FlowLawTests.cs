@@ -72,7 +72,7 @@ public sealed class FlowLawTests
     }
 
     [Theory, InlineData(Fault.Partition), InlineData(Fault.Kill), InlineData(Fault.Loss)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Both_sides_have_the_same_result_and_effects_under_faults(Fault fault)
     {
         var (disturbed, next) = (0, 100 * (int)fault);

@@ -18,6 +18,7 @@ public sealed class ReturnedChildTests
         """;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Recursion_may_be_100_deep_and_the_failure_beyond_says_so()
     {
         var run = new VirtualRun();
@@ -67,6 +68,7 @@ public sealed class ReturnedChildTests
     }
 
     [Theory, InlineData("any"), InlineData("majority")]
+    [Trait("Speed", "Long")]
     public void The_child_outlives_any_node_and_the_handler_is_not_asked_again(string consistency) => Assert.All([1, 2, 3], node =>
     {
         var run = Start(new(), Waits, "at_most_once: true", $"consistency: {consistency}");

@@ -26,6 +26,7 @@ public sealed class DeploymentTests : IDisposable
     [InlineData("own failure", 2040)]
     [InlineData("before the cancel", 2040)]
     [InlineData("never", 2013)]
+    [Trait("Speed", "Long")]
     public async Task The_job_of_a_lone_node_runs_again_however_its_handler_ends(string how, int logged)
     {
         var id = await InterruptAsync(task => EndAsync(how, task), "arguments: {}");

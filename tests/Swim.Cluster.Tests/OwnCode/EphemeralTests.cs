@@ -17,6 +17,7 @@ public sealed class EphemeralTests
     private const int LeavesEarly = 1048;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_instance_hands_over_the_only_copies_when_it_stops()
     {
         await using var cluster = await TestCluster.StartAsync(1, static (_, options) => options with { Replicas = 1 });
@@ -36,6 +37,7 @@ public sealed class EphemeralTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task It_hands_over_while_a_request_holds_the_web_server_and_that_request_can_still_submit()
     {
         await using var cluster = await TestCluster.StartAsync(1, static (_, options) => options with { Replicas = 1 });
@@ -69,6 +71,7 @@ public sealed class EphemeralTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task When_the_time_is_up_it_leaves_anyway_and_names_the_owner_that_it_waited_for()
     {
         await using var cluster = await TestCluster.StartAsync(2);
@@ -86,6 +89,7 @@ public sealed class EphemeralTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_sole_instance_just_stops()
     {
         using var lines = new KeptLines();

@@ -103,6 +103,7 @@ public sealed partial class HandlerTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_handler_that_ignores_its_token_frees_its_slot()
     {
         var end = new TaskCompletionSource();

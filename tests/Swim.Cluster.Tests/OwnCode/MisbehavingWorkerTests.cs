@@ -87,6 +87,7 @@ public sealed class MisbehavingWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_worker_without_heartbeats_costs_one_attempt()
     {
         using var call = await ConnectAsync("silent");
@@ -101,6 +102,7 @@ public sealed class MisbehavingWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_thousand_reconnects_take_no_task_and_leave_nothing()
     {
         for (var round = 0; round < 1_000; round++)

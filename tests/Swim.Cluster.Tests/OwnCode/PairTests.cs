@@ -17,6 +17,7 @@ public sealed class PairTests
     private const string NewCron = "0 3 1 1 *";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_survivor_changes_its_schedule_reports_the_other_and_is_healthy_after_a_click()
     {
         var old = await StartAsync(OldCron, "Swim:Node:Name=old");

@@ -8,6 +8,7 @@ public sealed class ElasticPoolTests
     private static readonly string Worker = PoolCluster.Command("worker");
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_pool_grows_to_its_maximum_while_tasks_wait_and_shrinks_to_its_minimum()
     {
         await using var cluster = await PoolCluster.WithPoolAsync($"{Worker}, max: 3, idle_timeout: 1s, env: {{ COLOUR: red }}");
@@ -24,6 +25,7 @@ public sealed class ElasticPoolTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_task_that_crashes_its_process_is_poisoned_and_costs_no_other_process_an_attempt()
     {
         await using var cluster = await PoolCluster.WithPoolAsync($"{Worker}, min: 2");
@@ -40,6 +42,7 @@ public sealed class ElasticPoolTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_task_that_shares_its_process_with_one_that_crashes_it_is_not_poisoned()
     {
         await using var cluster = await PoolCluster.WithPoolAsync($"{PoolCluster.Command("shared")}, max: 1");
@@ -58,6 +61,7 @@ public sealed class ElasticPoolTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_process_whose_handler_hangs_is_replaced_and_the_next_ends_with_its_node()
     {
         await using var cluster = await PoolCluster.WithPoolAsync(Worker);

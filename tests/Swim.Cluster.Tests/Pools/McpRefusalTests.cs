@@ -17,6 +17,7 @@ public sealed class McpRefusalTests
     [Theory]
     [InlineData(429)]
     [InlineData(503)]
+    [Trait("Speed", "Long")]
     public async Task Running_calls_outlast_a_refused_list_and_the_pauses_are_kept(int status)
     {
         await using var mock = await StartAsync();

@@ -9,6 +9,7 @@ public sealed class McpStdioTests
     private static readonly string Server = PoolCluster.Command("mcp");
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Answers_become_outputs_and_failures()
     {
         Environment.SetEnvironmentVariable("SECRET_OF_THE_NODE", "1");
@@ -28,6 +29,7 @@ public sealed class McpStdioTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Another_node_refuses_wrong_servers_tools_and_arguments_and_learns_of_new_tools()
     {
         await using var cluster = await PoolCluster.WithServerAsync($"{Server}, disabledTools: [crash]");
@@ -52,6 +54,7 @@ public sealed class McpStdioTests
     [Theory]
     [InlineData("crash", 60_000, "POISONED", "exit code 137")]
     [InlineData("freeze", 2_000, "TIMEOUT", "does not answer")]
+    [Trait("Speed", "Long")]
     public async Task A_server_that_crashes_or_hangs_is_replaced(string tool, int timeoutMs, string end, string reason)
     {
         await using var cluster = await PoolCluster.WithServerAsync(Server);

@@ -20,6 +20,7 @@ public sealed class AckLevelTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void A_node_that_takes_all_others_for_dead_does_not_say_that_two_have_it(int others)
     {
         var cluster = new KernelCluster(1 + others);

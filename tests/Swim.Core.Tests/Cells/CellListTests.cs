@@ -14,7 +14,7 @@ public sealed class CellListTests
     [InlineData(2, 400, 300)]
     [InlineData(3, 20_000, 4_000)]
     [InlineData(4, 20_000, 1_000_000)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void It_holds_what_a_sorted_dictionary_holds_whatever_order_cells_come_in(ulong seed, int puts, int keys)
     {
         var prng = new Prng(seed);

@@ -43,6 +43,7 @@ public sealed class CheckpointStateTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void A_large_bucket_is_saved_in_several_blocks_and_is_whole_only_with_all(bool breaksOff)
     {
         var store = Open(out var log, out _);

@@ -15,6 +15,7 @@ public sealed class LargeWorkflowTests
     private const string Large = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"$INPUT"}},{"id":"b","tool":"builtin:concat","arguments":{"values":["$OUTPUT[a]","!"]}}],"output":"$OUTPUT[b]"}""";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Inputs_and_outputs_of_more_than_a_cell_arrive_whole_on_every_node()
     {
         var cluster = new KernelCluster(4);
@@ -33,6 +34,7 @@ public sealed class LargeWorkflowTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_largest_definition_fits_the_log_and_the_messages_between_nodes()
     {
         var cluster = new KernelCluster(3);

@@ -22,6 +22,7 @@ public sealed class SharedDefinitionsTests
     [Theory]
     [InlineData(1, LanguageLevel.Spoken)]
     [InlineData(2, 1)]
+    [Trait("Speed", "Long")]
     public void A_shared_reading_gives_what_a_full_one_gives(ulong seed, int level)
     {
         var documents = new KeyedDocuments(seed);

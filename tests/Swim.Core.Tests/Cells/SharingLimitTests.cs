@@ -19,6 +19,7 @@ public sealed class SharingLimitTests
     private readonly KernelCluster _cluster = new(1, adjust: static (_, usual) => usual with { MemoryBytes = Shares.Bytes });
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_full_node_would_fit_without_its_templates()
     {
         var replica = _cluster.Replicas[new NodeId(1)];

@@ -50,6 +50,7 @@ public sealed class ChildTests
     [InlineData("foreach:`${{ range(99) }}`, tasks:[{id:a, echo(1)}], output:`${{ size(range(99999)) }}`", "EXPRESSION_FAILED", "in all")]
     [InlineData("echo(1), until:false, max_rounds:3", "TOO_MANY_ROUNDS", "3 rounds")]
     [InlineData("wait_for:{delay:$OUTPUT[o]}", "INVALID_ARGUMENT", "'delay' cannot be '5'")]
+    [Trait("Speed", "Long")]
     public void A_control_task_says_why_it_failed(string fields, string code, string words)
     {
         var failure = Submit(fields).End().Tasks[1].Failure!;
@@ -135,6 +136,7 @@ public sealed class ChildTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Many_large_children_are_spread_over_records()
     {
         var cluster = new FlowCluster().Submit(
@@ -155,6 +157,7 @@ public sealed class ChildTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_child_is_collected_after_its_parent_and_not_before()
     {
         var grace = TimeSpan.FromSeconds(5);

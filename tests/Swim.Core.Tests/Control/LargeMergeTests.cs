@@ -11,6 +11,7 @@ public sealed class LargeMergeTests
     [Theory]
     [InlineData("accept", "[2,2,2]")]
     [InlineData("rerun", "[1,1,1]")]
+    [Trait("Speed", "Long")]
     public void A_change_of_results_that_stay_in_the_child_reaches_those_who_used_them(string policy, string used)
     {
         var cluster = new FlowCluster { Ask = static node => $"{{n:{Math.Min(node, 2)}, text:`{new string('x', 750_000)}`}}" };

@@ -20,6 +20,7 @@ public sealed class RetriedElementTests
     [InlineData("tasks:[{id:g, tasks:[{id:h, " + Child + "}]}]")]
     [InlineData("tasks:[{id:a, tasks:[{id:b, retry:{max_attempts:1}, echo(ask)}]}, " + Work + "]")]
     [InlineData("rollback:each, tasks:[{id:g, " + Steps + "}, {id:pay, echo($OUTPUT[g]), compensate:{echo(1)}}]")]
+    [Trait("Speed", "Long")]
     public void Retried_elements_take_turns(string body)
     {
         var cluster = Failed(body);

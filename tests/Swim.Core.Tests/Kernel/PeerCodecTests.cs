@@ -90,6 +90,7 @@ public sealed class PeerCodecTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Speed", "Long")]
     public void Changed_bytes_never_throw_and_cost_no_more_than_a_multiple_of_their_size(string kind)
     {
         var prng = new Prng(StableHash.Of(kind));

@@ -8,6 +8,7 @@ namespace Swim.Core.Tests.Kernel;
 public sealed class ReplacedMembersTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_dead_member_at_whose_address_another_runs_is_removed_after_an_hour_and_any_other_keeps_its_place()
     {
         var cluster = new KernelCluster(5, absent: 1);
@@ -35,6 +36,7 @@ public sealed class ReplacedMembersTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Where_hardly_any_room_is_left_a_newcomer_takes_the_place_of_the_one_that_is_dead_for_longest()
     {
         var cluster = new KernelCluster(8, absent: 3, membersMax: 6);

@@ -111,7 +111,7 @@ public sealed class TurnTests
         node.Settle();
 
         Assert.Equal((0, 1), (node.Replica.TombstoneCount, node.Replica.WorkflowCount));
-        Assert.True(node.Replayed().WorkflowCount == 1);
+        Assert.Equal(1, node.Replayed().WorkflowCount);
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class TurnTests
         for (var key = 0; key < 12; key++) node.Ask(Submission($"{key}") with { Input = input });
         node.Settle();
         Assert.True(node.Records.TrueForAll(static record => record.Record.Length < CallBudget.BytesMax));
-        Assert.True(node.Replayed().WorkflowCount == 12);
+        Assert.Equal(12, node.Replayed().WorkflowCount);
     }
 
     [Fact]
@@ -152,6 +152,6 @@ public sealed class TurnTests
         for (var key = 0; key < 200; key++) node.Ask(new CancelCommand("default", Submission($"{key}").Id));
         node.Settle();
         Assert.True(node.Records.TrueForAll(static record => record.Buckets.Named is not null));
-        Assert.True(node.Replayed().WorkflowCount == 200);
+        Assert.Equal(200, node.Replayed().WorkflowCount);
     }
 }

@@ -31,6 +31,7 @@ public sealed class BoundedWorkTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(ToRun))]
+    [Trait("Speed", "Long")]
     public void One_call_of_the_core_does_bounded_work(string shape)
     {
         var costly = CostlyDocuments.ToRun[shape](new CostlyDocuments(StableHash.Of(shape, Seed)));
@@ -59,6 +60,7 @@ public sealed class BoundedWorkTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(ToRead))]
+    [Trait("Speed", "Long")]
     public void One_reading_does_bounded_work(string shape)
     {
         var costly = CostlyDocuments.ToRead[shape](new CostlyDocuments(StableHash.Of(shape, Seed)));

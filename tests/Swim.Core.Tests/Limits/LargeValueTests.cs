@@ -34,6 +34,7 @@ public sealed class LargeValueTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_matrix_without_its_diagonal_runs()
     {
         var regions = Enumerable.Range(0, 72).Select(static n => $"eu-central-{n}").ToList();

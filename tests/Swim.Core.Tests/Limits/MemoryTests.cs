@@ -20,6 +20,7 @@ public sealed class MemoryTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_workflow_fails_at_a_quarter_of_its_smallest_owner_and_cleans_up(int smallest)
     {
         var nodes = Cluster(node => node == smallest ? 64 * Mib : 4_096 * Mib);
@@ -38,6 +39,7 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_full_owner_has_new_work_refused_until_something_is_deleted()
     {
         var nodes = Cluster(static node => node == 3 ? 64 * Mib : 4_096 * Mib);
@@ -59,6 +61,7 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_node_that_starts_with_too_much_fails_nothing_and_goes_on_once_there_is_room()
     {
         var nodes = new KernelCluster(1, adjust: static (_, usual) => usual with { MemoryBytes = 100 * Mib });
@@ -80,6 +83,7 @@ public sealed class MemoryTests
     [Theory]
     [InlineData("any")]
     [InlineData("majority")]
+    [Trait("Speed", "Long")]
     public void Tasks_with_large_arguments_take_turns_and_small_ones_pass_them(string consistency)
     {
         const string Slow = "tool:`builtin:delay`, arguments:{ms:1000, value:`$INDEX $INPUT`}";
@@ -106,6 +110,7 @@ public sealed class MemoryTests
         Assert.Equal(failsAtMib, new MemoryShares(mib * Mib).FailsAt(resultBytes) / Mib);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_start_does_not_keep_the_states_of_all_ended_workflows_at_once()
     {
         const string Failing = "{tasks:[{id:t, foreach:`${{ range(300) }}`, tool:`flow:fail`, arguments:{message:`no`}}]}";
@@ -125,6 +130,7 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void What_is_deleted_is_counted_no_longer_and_a_restart_counts_the_same()
     {
         var grace = new ForgettingOptions

@@ -44,7 +44,7 @@ public sealed class HostileInputTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Mutated_packets_are_dropped_whole_or_change_the_table_lawfully(ulong seed)
     {
         var prng = new Prng(seed);
@@ -65,7 +65,7 @@ public sealed class HostileInputTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Mutated_push_pulls_are_refused_whole_or_answered_and_change_the_table_lawfully(ulong seed)
     {
         var prng = new Prng(seed);

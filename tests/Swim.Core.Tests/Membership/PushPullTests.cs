@@ -61,7 +61,7 @@ public sealed class PushPullTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void The_list_of_the_most_members_with_the_most_to_say_fits_into_its_file()
     {
         var table = new MemberTable();

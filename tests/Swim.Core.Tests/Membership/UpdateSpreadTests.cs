@@ -117,7 +117,7 @@ public sealed class UpdateSpreadTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void A_calm_cluster_of_many_comes_to_know_how_its_news_spreads()
     {
         var cluster = new VirtualCluster(3);

@@ -50,7 +50,7 @@ public sealed class StepPageTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void The_most_steps_come_in_pages_and_the_open_ones_in_one()
     {
         var run = new HandRun();
@@ -67,7 +67,7 @@ public sealed class StepPageTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Large_values_shorten_the_pages_and_are_whole_only_on_request()
     {
         var run = new HandRun();

@@ -28,6 +28,7 @@ public sealed class ActivityTests
     [InlineData("{id:e, wait_for:{event:go}}, {id:g, tasks:[{id:a, wait_for:{delay:`7d`}}]}", "Scheduled")]
     [InlineData("{id:a, echo(1), until:`$OUTPUT[a] == 2`, every:`1h`}", "Scheduled")]
     [InlineData("{id:a, wait_for:{event:go, timeout:`1h`}}, {id:b, depends_on:[a], echo(1)}", "Waiting")]
+    [Trait("Speed", "Long")]
     public void View_list_filter_and_counts_agree_on_the_activity(string tasks, string name)
     {
         var (cluster, expected) = (new FlowCluster().Submit($"{{tasks:[{tasks}]}}").Pass(2_000), Enum.Parse<RunActivity>(name));

@@ -46,6 +46,7 @@ public sealed class AttemptTailsTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Of_many_attempts_with_much_to_say_the_newest_stay()
     {
         const int Attempts = 600;

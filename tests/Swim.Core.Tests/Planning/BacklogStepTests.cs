@@ -28,6 +28,7 @@ public sealed class BacklogStepTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_change_of_members_plans_only_the_jobs_that_change_hands_and_a_few_in_each_turn()
     {
         var (cluster, ids) = Filled(nodes: 2);
@@ -47,6 +48,7 @@ public sealed class BacklogStepTests
     [InlineData(20)]
     [InlineData(300)]
     [InlineData(6_000)]
+    [Trait("Speed", "Long")]
     public void Members_that_come_and_go_during_a_pass_strand_no_job(int pauseMs)
     {
         var (cluster, ids) = Filled(nodes: 3);
@@ -77,6 +79,7 @@ public sealed class BacklogStepTests
     [Theory]
     [InlineData("")]
     [InlineData(""","concurrency":"k" """)]
+    [Trait("Speed", "Long")]
     public void A_critical_job_does_not_wait_for_a_burst_of_timers(string limit)
     {
         var (cluster, ids) = Filled(nodes: 1);
@@ -92,6 +95,7 @@ public sealed class BacklogStepTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Timers_keep_up_with_a_stream_of_short_delays()
     {
         const string Job = """{"tasks":[{"id":"a","wait_for":{"delay":"50ms"}}]}""";
@@ -107,6 +111,7 @@ public sealed class BacklogStepTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_pass_takes_one_step_in_a_millisecond_however_many_inputs_come()
     {
         var (cluster, _) = Filled(nodes: 2);

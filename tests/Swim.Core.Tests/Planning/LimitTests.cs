@@ -16,6 +16,7 @@ public sealed class LimitTests
     [InlineData("'concurrency':[{'key':'db','max':4},{'key':'db','max':2},{'key':'api','max':3}]", "", 2)]
     [InlineData("'concurrency':{'key':'db','max':4}", "'consistency':'majority'", 4)]
     [InlineData("", "'max_concurrency':2", 6)]
+    [Trait("Speed", "Long")]
     public void As_many_run_as_the_limit_allows(string each, string whole, int most)
     {
         for (var planner = 1; planner <= 3; planner++) _cluster.Submit("a", 40, 200, each, whole, planner);
@@ -24,6 +25,7 @@ public sealed class LimitTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_rate_holds_in_every_window_also_for_tasks_that_waited_for_slots()
     {
         _cluster.Submit("blocker", 48, 150_000);
@@ -103,6 +105,7 @@ public sealed class LimitTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void During_a_partition_each_side_has_the_limit()
     {
         for (var planner = 1; planner <= 3; planner++) _cluster.Submit("a", 100, 1_000, Db, planner: planner);
@@ -118,6 +121,7 @@ public sealed class LimitTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Many_tasks_between_their_two_limits_hold_up_neither_that_limit_nor_another()
     {
         const string Api = "'rate':{'key':'api','max':'50/s'}";

@@ -27,6 +27,7 @@ public sealed class PriorityTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void An_urgent_task_overtakes_ten_thousand_that_have_waited_for_an_hour(int planner)
     {
         var cluster = new ScheduledCluster(2, 1);
@@ -52,6 +53,7 @@ public sealed class PriorityTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Keys_share_by_weight_however_many_workflows_and_planners_each_has()
     {
         var cluster = new ScheduledCluster(3, 2);

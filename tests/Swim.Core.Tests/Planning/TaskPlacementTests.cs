@@ -25,6 +25,7 @@ public sealed class TaskPlacementTests
     [InlineData("region", 40, 4)]
     [InlineData("zone", 40, 2)]
     [InlineData("node", 40, 1)]
+    [Trait("Speed", "Long")]
     public void Tasks_go_only_as_far_from_home_as_they_must_and_may(string locality, int tasks, int nodes)
     {
         for (var planner = 1; planner <= 8; planner++)
@@ -87,6 +88,7 @@ public sealed class TaskPlacementTests
     [InlineData("queue", TaskState.Pending, 0)]
     [InlineData("reject", TaskState.Failed, 1)]
     [InlineData("retry", TaskState.Failed, 3)]
+    [Trait("Speed", "Long")]
     public void The_fallback_decides_for_a_task_that_gets_no_slot(string fallback, TaskState state, int attempts)
     {
         var id = _cluster.Submit(
@@ -102,6 +104,7 @@ public sealed class TaskPlacementTests
     [InlineData("random", 75, 125)]
     [InlineData("weighted", 180, 220)]
     [InlineData("least_busy", 0, 0)]
+    [Trait("Speed", "Long")]
     public void The_strategy_decides_how_much_a_large_and_busy_node_gets(string strategy, int least, int most)
     {
         var cluster = new ScheduledCluster(3, 8, static (node, meta) => node == 3 ? meta with { Slots = 32, Capabilities = "big" } : meta);
@@ -113,6 +116,7 @@ public sealed class TaskPlacementTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Of_equally_good_nodes_those_with_the_shortest_round_trip_are_asked_first()
     {
         var cluster = new ScheduledCluster(12, 1, static (node, meta) => meta with { Capabilities = node > 5 ? "gpu" : "" });

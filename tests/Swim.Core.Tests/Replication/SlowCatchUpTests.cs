@@ -11,6 +11,7 @@ public sealed class SlowCatchUpTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void A_planner_that_returns_runs_nothing_again_while_the_others_are_slow(bool evenToBegin) => Assert.All([1, 2, 3], node =>
     {
         var cluster = new FlowCluster { Door = (node % 3) + 1 }

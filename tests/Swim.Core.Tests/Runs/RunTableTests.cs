@@ -40,6 +40,7 @@ public sealed class RunTableTests
     [InlineData("changed")]
     [InlineData("ended")]
     [InlineData("about to rest")]
+    [Trait("Speed", "Long")]
     public void A_large_run_that_counts_as_freed_is_garbage_at_once(string stage)
     {
         var cells = TakeLargeRun(stage);

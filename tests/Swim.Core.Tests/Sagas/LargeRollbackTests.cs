@@ -19,6 +19,7 @@ public sealed class LargeRollbackTests
     [Theory]
     [InlineData("together")]
     [InlineData("each")]
+    [Trait("Speed", "Long")]
     public void A_rollback_fits_into_the_memory_that_accepted_its_workflow(string mode)
     {
         var orders = new Orders(mode) { ReceiptBytes = 50_000 };
@@ -41,6 +42,7 @@ public sealed class LargeRollbackTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Failed_undos_that_were_deleted_show_their_error_and_can_be_retried()
     {
         var orders = new Orders("together") { IsBankDown = true };
@@ -57,6 +59,7 @@ public sealed class LargeRollbackTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_bound_holds_when_the_planner_dies_half_way_and_returns()
     {
         var orders = new Orders("together", nodes: 3);
@@ -75,6 +78,7 @@ public sealed class LargeRollbackTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void An_undo_whose_result_has_no_room_has_succeeded()
     {
         var orders = new Orders("together") { ReceiptBytes = 300_000 };

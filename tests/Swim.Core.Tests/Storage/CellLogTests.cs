@@ -119,6 +119,7 @@ public sealed class CellLogTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_next_file_grows_in_step_with_the_last_half_of_this_one()
     {
         const int fileBytes = 6 << 20;

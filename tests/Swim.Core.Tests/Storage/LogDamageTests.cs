@@ -19,6 +19,7 @@ public sealed class LogDamageTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Speed", "Long")]
     public void Every_flipped_bit_gives_the_records_as_written_or_names_whose_are_in_doubt(bool isOneFile)
     {
         var options = isOneFile ? _one : _many;
@@ -46,6 +47,7 @@ public sealed class LogDamageTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void Damage_of_several_kinds_at_once_invents_nothing_and_is_stable(ulong seed)
     {
         var prng = new Prng(seed);

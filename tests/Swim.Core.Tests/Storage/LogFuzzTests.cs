@@ -22,6 +22,7 @@ public sealed class LogFuzzTests
     [InlineData(2, true)]
     [InlineData(3, false)]
     [InlineData(4, false)]
+    [Trait("Speed", "Long")]
     public void Damage_of_any_kind_leaves_the_first_records_or_is_reported(ulong seed, bool isOneFile)
     {
         var (prng, options, lengths, reported) = (new Prng(seed), isOneFile ? _oneFile : Small, new HashSet<int>(), 0);
@@ -56,6 +57,7 @@ public sealed class LogFuzzTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void A_frame_that_lies_under_a_valid_checksum_is_not_taken_for_a_record_and_costs_no_memory(ulong seed)
     {
         var prng = new Prng(seed);

@@ -31,7 +31,7 @@ public sealed class BannedApiTests
     [InlineData("System.Console.WriteLine();")]
     [InlineData("_ = System.HashCode.Combine(1, 2);")]
     [InlineData("_ = \"x\".GetHashCode();")]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_banned_call_is_an_error(string statement) => Assert.Contains(await FindingsAsync(statement), static finding => finding.Id == "RS0030");
 
     [Fact]

@@ -19,6 +19,7 @@ public sealed class LayersTests
     public void Every_folder_has_its_place_in_the_order() => Assert.Equal(Order.Order(StringComparer.Ordinal), Core.Folders);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void No_folder_uses_a_later_one()
     {
         var faults = Core.Faults().ToList();

@@ -223,7 +223,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void More_than_a_million_dependencies_are_refused()
     {
         // 1,600 tasks, each after all earlier ones: 1,279,200 edges, written short by references in one string.

@@ -38,6 +38,7 @@ public sealed class ReaderFuzzTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void Mutated_documents_are_answered_and_what_is_accepted_has_stable_bytes(int seed)
     {
         var random = new Prng((ulong)seed);

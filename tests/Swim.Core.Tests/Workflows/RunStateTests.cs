@@ -54,6 +54,7 @@ public sealed class RunStateTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_chain_of_the_most_tasks_is_followed_to_its_end()
     {
         const int Length = 50_000;

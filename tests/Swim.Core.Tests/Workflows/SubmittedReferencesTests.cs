@@ -128,7 +128,7 @@ public sealed class SubmittedReferencesTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Outputs_handed_on_from_task_to_task_are_followed_in_linear_time()
     {
         const int Tasks = 20_000;

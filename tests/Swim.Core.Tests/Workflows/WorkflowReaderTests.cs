@@ -95,7 +95,7 @@ public sealed class WorkflowReaderTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void A_deep_chain_is_ordered_without_recursion()
     {
         var tasks = Enumerable.Range(0, 20_000).Select(i => i == 0 ? "t0" : $"t{i}: t{i - 1}").Reverse().ToArray();

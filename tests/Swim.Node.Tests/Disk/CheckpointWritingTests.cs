@@ -15,6 +15,7 @@ public sealed class CheckpointWritingTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_log_that_is_written_to_without_end_stays_small_on_a_real_disk()
     {
         using (var disk = LinuxDisk.OpenDirectory(_directory.Path))

@@ -58,7 +58,7 @@ public sealed class YamlFuzzTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Mutated_documents_are_answered(int seed)
     {
         var random = new Prng((ulong)seed);
@@ -99,6 +99,7 @@ public sealed class YamlFuzzTests
     [InlineData("[x,")]
     [InlineData("a: $INPUT[")]
     [InlineData("a: $OUTPUT[a].")]
+    [Trait("Speed", "Long")]
     public void A_megabyte_of_one_thing_is_answered(string unit) =>
         Check(string.Concat(Enumerable.Repeat(unit, DocumentLimits.YamlBytesMax / unit.Length)));
 

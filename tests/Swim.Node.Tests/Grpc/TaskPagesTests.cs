@@ -17,6 +17,7 @@ public sealed class TaskPagesTests
 
     [Theory]
     [MemberData(nameof(Sizes))]
+    [Trait("Speed", "Long")]
     public void Pages_together_are_the_workflow(int tasks, int dependencies, int outputBytes)
     {
         var view = Of(WorkflowState.Running, tasks, dependencies, outputBytes);
@@ -50,6 +51,7 @@ public sealed class TaskPagesTests
     [InlineData(2, 1)]
     [InlineData(100_000, 5)]
     [InlineData(60_000, 59_999)]
+    [Trait("Speed", "Long")]
     public void Parts_of_an_event_are_the_event_and_the_last_has_its_token(int tasks, int dependencies)
     {
         var feed = new WatchFeed(ByteString.Empty);

@@ -18,6 +18,7 @@ public sealed class ConnectionPlacesTests(LiveNode node) : IClassFixture<LiveNod
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public async Task Clients_get_in_while_more_connections_are_idle_than_there_are_places(bool greet)
     {
         using var channel = GrpcChannel.ForAddress($"http://127.0.0.1:{node.Host.GrpcPort}");

@@ -28,6 +28,7 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Outputs_that_would_fill_the_heap_fail_their_workflow_and_the_node_goes_on_also_after_a_restart()
     {
         await StartAsync();
@@ -45,6 +46,7 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Ended_workflows_that_would_fill_the_heap_go_to_the_disk_and_are_there_after_a_restart()
     {
         const string Document = "tasks: [{ id: t, foreach: '${{ range(4) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }]";
@@ -69,6 +71,7 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
     [InlineData("{ id: t, foreach: '${{ range(40) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }", 3_000)]
     [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'flow:fail', arguments: { message: $INPUT } }", 10)]
     [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'nobody:serves', arguments: { value: $INPUT } }", 10)]
+    [Trait("Speed", "Long")]
     public async Task A_full_node_refuses_new_work_serves_reads_and_deletes_and_opens_again(string task, int inputLength)
     {
         _hasHistoryFiles = false;

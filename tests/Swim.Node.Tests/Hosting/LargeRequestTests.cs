@@ -23,6 +23,7 @@ public sealed class LargeRequestTests
     private const int Mib = 1 << 20;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Large_ones_are_refused_while_another_fills_the_room_or_where_the_heap_is_too_small()
     {
         using var node = new LimitedNode();
@@ -54,6 +55,7 @@ public sealed class LargeRequestTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_submission_that_waits_for_its_end_keeps_no_other_out()
     {
         using var node = new LimitedNode();
@@ -70,6 +72,7 @@ public sealed class LargeRequestTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Callers_that_read_more_than_the_heap_at_once_all_get_their_answers()
     {
         using var node = new LimitedNode();

@@ -33,6 +33,7 @@ public sealed class LargestTreeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Trees_that_take_their_whole_share_are_run_sealed_copied_read_backed_up_and_restored()
     {
         await _first.StartAsync();

@@ -10,6 +10,7 @@ namespace Swim.Node.Tests.Hosting;
 public sealed class LoweredMemoryTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_node_whose_work_no_longer_fits_says_so_and_has_all_of_it_with_more_memory()
     {
         const int Count = 800;

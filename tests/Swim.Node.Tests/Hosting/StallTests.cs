@@ -38,6 +38,7 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_node_that_stands_still_says_at_what_is_taken_for_dead_and_returns_when_it_moves()
     {
         var hung = await StartAsync("a");
@@ -68,6 +69,7 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task What_stops_a_node_twice_is_set_aside_shown_and_can_be_deleted_while_the_rest_runs(bool hangs)
     {
         var node = await StartAsync("a", endsAfter: TimeSpan.FromSeconds(8));

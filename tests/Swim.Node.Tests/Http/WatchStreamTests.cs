@@ -9,6 +9,7 @@ namespace Swim.Node.Tests.Http;
 public sealed class WatchStreamTests(LiveNode node) : IClassFixture<LiveNode>
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Events_tell_a_snapshot_then_deltas_and_end_with_the_workflow()
     {
         var id = await node.SubmitAsync(LiveNode.Document("watched", 3, 2_000));
@@ -23,6 +24,7 @@ public sealed class WatchStreamTests(LiveNode node) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_follower_that_comes_back_with_its_last_event_id_is_told_what_it_missed_and_after_the_end_nothing()
     {
         var id = await node.SubmitAsync(LiveNode.Document("resumed", 4, 2_000));
@@ -83,6 +85,7 @@ public sealed class WatchStreamTests(LiveNode node) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Followers_that_go_away_give_their_places_back()
     {
         var id = await node.SubmitAsync(LiveNode.Document("places", 1, 60_000));

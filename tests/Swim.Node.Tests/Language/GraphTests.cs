@@ -48,7 +48,7 @@ public sealed class GraphTests(TwoNodes nodes)
     [InlineData("wide", 1_002)]
     [InlineData("deep", 1_000)]
     [InlineData("tangled", 60)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_picture_has_exactly_the_dependencies_and_nothing_covers_a_box(string shape, int count)
     {
         var random = new Random(count);

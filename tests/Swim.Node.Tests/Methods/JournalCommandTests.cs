@@ -10,6 +10,7 @@ namespace Swim.Node.Tests.Methods;
 public sealed class JournalCommandTests(TwoNodes nodes)
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task All_pages_are_printed_with_their_versions()
     {
         using var worker = await StartAsync(nodes);

@@ -29,6 +29,7 @@ public sealed class MethodStreamTests(TwoNodes nodes)
 
     [Theory]
     [MemberData(nameof(FaultWords))]
+    [Trait("Speed", "Long")]
     public async Task A_faulty_answer_blocks_the_run_and_names_its_line(string words)
     {
         using var worker = await StartAsync(nodes);

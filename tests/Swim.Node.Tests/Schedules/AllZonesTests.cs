@@ -32,6 +32,7 @@ public sealed class AllZonesTests
 
     [TzdataTheory]
     [MemberData(nameof(Expressions))]
+    [Trait("Speed", "Long")]
     public void Around_each_change_the_ticks_are_those_of_a_wall_clock(string cron)
     {
         var changes = Zones.Value.SelectMany(static zone => zone.Changes.Select(at => (Zone: zone, At: at))).ToList();

@@ -61,6 +61,7 @@ public sealed class GrantTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_entries_of_a_batch_count_toward_the_rate_of_its_token()
     {
         await using var cluster = await StartAsync(1, static options => options with { CallsPerSecond = 2 });
@@ -94,6 +95,7 @@ public sealed class GrantTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_application_closes_its_node_and_keeps_its_own_client_and_its_own_users()
     {
         await using var cluster = await StartAsync(1);

@@ -20,7 +20,7 @@ public sealed class LateMemberTests : IDisposable
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task It_says_that_it_waits_and_joins_once_the_member_has_started()
     {
         await using var cluster = await StartAsync(1);

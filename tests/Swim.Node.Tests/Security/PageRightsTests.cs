@@ -52,6 +52,7 @@ public sealed class PageRightsTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_revoked_token_ends_its_open_page()
     {
         await using var cluster = await StartAsync(1);

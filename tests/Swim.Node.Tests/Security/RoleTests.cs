@@ -32,6 +32,7 @@ public sealed partial class RoleTests
     ];
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Every_method_is_open_to_its_role_and_those_above_and_to_no_other()
     {
         await using var cluster = await StartAsync(1);

@@ -11,6 +11,7 @@ namespace Swim.Node.Tests.Security;
 public sealed class RotationTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_day_of_renewals_and_a_change_of_the_key_fail_no_call_and_end_what_the_old_key_opened()
     {
         var clock = new ShiftedClock { By = TimeSpan.FromHours(-12) };
@@ -41,6 +42,7 @@ public sealed class RotationTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_open_cluster_moves_to_TLS_and_back_node_by_node_under_load()
     {
         await using var cluster = await StartAsync(2, static options => options with { Tls = null });
@@ -68,6 +70,7 @@ public sealed class RotationTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_revoked_token_is_refused_everywhere_also_in_its_streams_by_who_was_away_and_after_a_restart()
     {
         await using var cluster = await StartAsync(3);

@@ -58,6 +58,7 @@ public sealed class StrangerFuzzTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task No_handshake_and_no_request_of_a_stranger_breaks_a_node()
     {
         await using var cluster = await StartAsync(1);

@@ -205,7 +205,7 @@ public sealed class ShellToolTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_program_that_got_the_signal_of_its_node_is_stopped_and_has_not_failed()
     {
         // By SIGTERM: a shell starts what runs in the background with SIGINT ignored, these tests too. Where this machine stands still for longer than

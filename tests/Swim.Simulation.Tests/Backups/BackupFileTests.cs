@@ -65,6 +65,7 @@ public sealed class BackupFileTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_file_with_any_bit_flipped_is_refused()
     {
         for (var bit = 0; bit < 8 * FormatOne.Length; bit++)

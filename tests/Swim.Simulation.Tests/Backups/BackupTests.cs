@@ -49,6 +49,7 @@ public sealed class BackupTests
     [InlineData(1)]
     [InlineData(5_000)]
     [InlineData(64 << 20)]
+    [Trait("Speed", "Long")]
     public void History_open_work_and_limits_come_back_as_they_were(long batchBytes)
     {
         var cluster = new SealingCluster(4);
@@ -95,6 +96,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void What_the_owner_that_sends_has_missed_is_fetched_first()
     {
         var cluster = new SealingCluster(3, adjust: static world => world.Sealing = null);
@@ -151,6 +153,7 @@ public sealed class BackupTests
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_member_may_not_be_down_before_another_has_copied_from_it(int nodes)
     {
         var isMute = true;
@@ -168,6 +171,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void One_owner_may_restart_while_another_is_down()
     {
         var cluster = new SealingCluster(3);
@@ -211,6 +215,7 @@ public sealed class BackupTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_damaged_history_file_needs_another_owner(int nodes)
     {
         var cluster = new SealingCluster(nodes);
@@ -234,6 +239,7 @@ public sealed class BackupTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Submissions_and_events_that_come_behind_the_first_pass_are_added_without_their_results()
     {
         var cluster = new SealingCluster(3);

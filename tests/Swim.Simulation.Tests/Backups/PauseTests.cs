@@ -79,6 +79,7 @@ public sealed class PauseTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Attempts_of_the_old_members_count_as_lost_and_the_first_node_votes()
     {
         var cluster = new SealingCluster(3);
@@ -98,6 +99,7 @@ public sealed class PauseTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_restore_does_not_make_a_task_poisoned()
     {
         var cluster = new SealingCluster(3);

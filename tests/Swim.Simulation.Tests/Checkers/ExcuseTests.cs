@@ -32,7 +32,7 @@ public sealed class ExcuseTests
     public void A_lone_node_without_faults_needs_no_excuse() => Assert.Empty(Run("split", 1, 1));
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Attempts_with_different_voters_may_overlap() => Assert.Contains("TwoSetsOfVoters", Run("majority", 8, 14, shake: 4));
 
     private static string Unwrapped(string text) => string.Join(' ', text.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries));

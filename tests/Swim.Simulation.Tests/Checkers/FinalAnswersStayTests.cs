@@ -14,6 +14,7 @@ public sealed class FinalAnswersStayTests
     private static readonly byte[] Other = "\"other\""u8.ToArray();
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Another_output_or_state_is_seen_unless_a_partition_caused_it_and_it_is_reported()
     {
         var work = Run("flips", 1);
@@ -48,6 +49,7 @@ public sealed class FinalAnswersStayTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Frozen_nodes_do_change_answers_where_attempts_end_differently() => Assert.Contains(Enumerable.Range(1, 20), static seed =>
     {
         var work = Run("flips-silent", (ulong)seed);

@@ -14,6 +14,7 @@ public sealed class CellLogCrashTests
 
     /// <summary>Replay one seed: <c>dotnet test tests/Swim.Simulation.Tests --filter "DisplayName~seed: 17)"</c>.</summary>
     [Theory, MemberData(nameof(Seeds))]
+    [Trait("Speed", "Long")]
     public void Crashes_lose_nothing_durable_and_invent_nothing(ulong seed)
     {
         var prng = new Prng(seed);
@@ -57,6 +58,7 @@ public sealed class CellLogCrashTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_crashes_tear_tails_and_interrupt_roll_overs()
     {
         var (torn, rolled, grown) = (0, 0, 0L);

@@ -7,6 +7,7 @@ namespace Swim.Simulation.Tests.Experiments;
 public sealed class ExperimentTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_breaker_saves_nine_calls_of_ten_and_slows_nobody()
     {
         const int AttemptsWithout = 1_000;
@@ -18,6 +19,7 @@ public sealed class ExperimentTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void An_adaptive_limit_follows_a_service()
     {
         var run = ChangingService.Run(1, 40, isAdaptive: true);
@@ -27,6 +29,7 @@ public sealed class ExperimentTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Learned_routing_avoids_slow_nodes_within_a_minute()
     {
         static TimeSpan Mean(string strategy) => UnequalNodes.MeanLatencies(1, strategy, areEqual: false, minutes: 1)[0];

@@ -44,6 +44,7 @@ public sealed class CopyPaceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Speed", "Long")]
     public void A_short_disk_holds_back_only_buckets_without_history(bool hasHistory)
     {
         const int Jobs = 80;

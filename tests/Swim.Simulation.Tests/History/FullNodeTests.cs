@@ -26,6 +26,7 @@ public sealed class FullNodeTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_backlog_drains_although_its_ended_workflows_never_take_a_quarter(int nodes)
     {
         Assert.True(Drains(nodes, restartMib: null));
@@ -36,10 +37,12 @@ public sealed class FullNodeTests
     [InlineData(1, 12)]
     [InlineData(1, 9)]
     [InlineData(3, 12)]
+    [Trait("Speed", "Long")]
     public void A_backlog_that_alone_fills_the_node_drains_without_a_failure(int nodes, int restartMib) =>
         Assert.True(Drains(nodes, restartMib));
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Loops_that_do_not_fit_together_finish_one_after_the_other()
     {
         var cluster = Start(1, mib: 32);
@@ -54,6 +57,7 @@ public sealed class FullNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void An_older_workflow_without_a_worker_holds_up_nobody()
     {
         var cluster = Start(1);
@@ -66,6 +70,7 @@ public sealed class FullNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Jobs_begin_although_those_before_them_have_grown_and_wait_for_an_event()
     {
         // A node near a threshold is full whenever a few jobs wake, and has room whenever they rest.
@@ -92,6 +97,7 @@ public sealed class FullNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_node_that_is_to_write_no_history_files_writes_none_and_fails_nothing()
     {
         var cluster = Start(1, beginBytes: 1 << 30);
@@ -104,6 +110,7 @@ public sealed class FullNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Large_workflows_are_read_one_after_the_other_and_copied_within_the_memory()
     {
         var cluster = Start(3, joining: 1, mib: 32);
@@ -149,6 +156,7 @@ public sealed class FullNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Copying_pauses_while_the_disk_is_nearly_full()
     {
         const int Jobs = 400;

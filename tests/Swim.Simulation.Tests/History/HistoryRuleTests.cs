@@ -38,7 +38,7 @@ public sealed class HistoryRuleTests
         cluster.Push(late);
         cluster.Run(3);
         Assert.True(cluster.Has(late));
-        Assert.True(cluster[0].WorkflowCount == 0);
+        Assert.Equal(0, cluster[0].WorkflowCount);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class HistoryRuleTests
         var id = cluster.SealOne();
         cluster.Nodes[0].Ask(new DeleteCommand("default", id), static _ => { });
         Assert.True(cluster.Ask(Get(id)) is Refused { Code: "COLLECTED" });
-        Assert.Equal(0, cluster[0].DigestOf(BucketOf(id)));
+        Assert.Equal(default, cluster[0].DigestOf(BucketOf(id)));
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class HistoryRuleTests
         var areKept = cluster[0].CollectedCount == 0;
         cluster.Run(18);
         Assert.True(areKept);
-        Assert.True(cluster[0].CollectedCount == ids.Length);
+        Assert.Equal(ids.Length, cluster[0].CollectedCount);
     }
 
     [Fact]

@@ -64,6 +64,7 @@ public sealed class HistoryTests
 
     // Only two streams of pages run at a time. The two members that hold one bucket take them for over a minute here.
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_new_owner_goes_on_waiting_for_members_that_it_keeps_waiting()
     {
         var (cluster, later) = (Make(), Make());
@@ -90,6 +91,7 @@ public sealed class HistoryTests
 
     // Packing needs memory for each of them, however small.
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_file_takes_no_more_tombstones_than_jobs()
     {
         var cluster = new SealingCluster(adjust: static world => world.Sealing = AtOnce with { BatchBytes = 15_000 });

@@ -13,6 +13,7 @@ public sealed class JoiningTests
     [Theory]
     [InlineData(SealingCluster.Succeeds)]
     [InlineData("""{"consistency":"majority","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""")]
+    [Trait("Speed", "Long")]
     public void A_new_workflow_is_on_both_disks_before_its_bucket_is_copied(string json)
     {
         _joining.Join();
@@ -35,6 +36,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_bucket_of_an_older_workflow_that_goes_on_is_copied_first()
     {
         var job = Job(Sleeps);

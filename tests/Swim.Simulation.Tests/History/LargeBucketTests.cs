@@ -34,6 +34,7 @@ public sealed class LargeBucketTests
     [InlineData(1, 5, 100)]
     [InlineData(1, 60, 12)]
     [InlineData(3, 20, 12)]
+    [Trait("Speed", "Long")]
     public void A_history_that_is_larger_than_the_memory_is_sealed_while_its_pages_come(int loops, int elements, int jobs)
     {
         var ids = Join(loops == 0 ? Echo : Loops(loops, elements), AllKeys[..jobs]);
@@ -45,6 +46,7 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_senders_read_a_large_pack_only_when_its_pages_are_next()
     {
         Join(Loops(loops: 1, elements: 60), AllKeys[..6]);
@@ -56,6 +58,7 @@ public sealed class LargeBucketTests
     [Theory]
     [InlineData(0, Jobs)]
     [InlineData(1, 12)]
+    [Trait("Speed", "Long")]
     public void A_restart_in_the_middle_of_the_copy_fits_and_loses_nothing(int loops, int jobs)
     {
         var ids = Join(loops == 0 ? Echo : Loops(loops, elements: 30), AllKeys[..jobs]);
@@ -93,6 +96,7 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Many_small_buckets_that_cannot_be_sealed_stop_the_copy_too_until_the_node_has_more_memory()
     {
         Join(Waits.Replace("100s", "1h", StringComparison.Ordinal), [.. KeysOf(static _ => true).Take(Jobs)]);
@@ -112,6 +116,7 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Restarts_of_a_node_whose_copy_has_stopped_do_not_fill_it()
     {
         Join(Waits.Replace("100s", "1h", StringComparison.Ordinal), [.. KeysOf(static _ => true).Take(Jobs)]);
@@ -126,6 +131,7 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_lost_page_is_asked_for_again_while_another_bucket_waits()
     {
         Join(Waits, [.. AllKeys[..36], .. KeysOf(static bucket => bucket == Large + 1).Take(36)]);
@@ -138,6 +144,7 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Two_that_join_together_do_not_wait_for_each_other_also_after_a_restart_of_both()
     {
         var ids = Join(Loops(1, elements: 30), AllKeys[..12], joining: 2);

@@ -14,6 +14,7 @@ public sealed class PackIndexTests
     private readonly HeldMemory _memory = new();
 
     [Theory, InlineData(0, 2), InlineData(300, 5), InlineData(1_000, 32), InlineData(1_000_000, 8)]
+    [Trait("Speed", "Long")]
     public void Two_indexes_are_as_sorted_sets_while_their_disk_fills_and_empties(int bytes, int pageEntries)
     {
         using var swap = new IndexSwap(_disk);

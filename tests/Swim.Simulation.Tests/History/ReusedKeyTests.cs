@@ -35,6 +35,7 @@ public sealed class ReusedKeyTests
         select new object[] { nodes, restored, circumstance };
 
     [Theory, MemberData(nameof(Restores))]
+    [Trait("Speed", "Long")]
     public void The_new_use_runs_although_a_node_returns_with_the_earlier_one(int nodes, int restored, Circumstance circumstance)
     {
         var cluster = new SealingCluster(nodes, adjust: world =>
@@ -75,6 +76,7 @@ public sealed class ReusedKeyTests
     [InlineData(0, 1, 2)]
     [InlineData(1, 2, 0)]
     [InlineData(2, 0, 1)]
+    [Trait("Speed", "Long")]
     public void The_new_use_runs_although_both_other_disks_were_replaced_while_the_old_copy_was_away(int away, int first, int second)
     {
         var cluster = new SealingCluster(3, adjust: static world => world.Forgetting = Keeping(200));
@@ -111,6 +113,7 @@ public sealed class ReusedKeyTests
     [InlineData(1, 2)]
     [InlineData(2, 0)]
     [InlineData(2, 1)]
+    [Trait("Speed", "Long")]
     public void A_late_refusal_of_the_earlier_use_does_not_hold_up_the_new_one(int restored, int stopped)
     {
         var cluster = new SealingCluster(3, adjust: static world => world.Forgetting = Keeping(200));
@@ -135,6 +138,7 @@ public sealed class ReusedKeyTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void The_new_child_outlives_a_sealed_tombstone_whenever_the_node_crashes(bool losesPower)
     {
         foreach (var crashMs in (double[])[0, 0.1, 0.2, 0.5, 1, 2, 3, 5, 10, 20, 50, 200, 1_000, 3_000])

@@ -8,6 +8,7 @@ namespace Swim.Simulation.Tests.History;
 public sealed class SealingPaceTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public void Large_files_follow_each_other_after_a_pause()
     {
         var cluster = new SealingCluster(adjust: static world =>

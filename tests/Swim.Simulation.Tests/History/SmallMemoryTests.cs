@@ -24,6 +24,7 @@ public sealed class SmallMemoryTests
     private int _accepted;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Each_start_fits_into_the_memory_and_no_job_is_refused_for_good()
     {
         var cluster = Start(3);
@@ -46,6 +47,7 @@ public sealed class SmallMemoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_node_that_is_full_of_workflows_that_have_only_just_ended_is_busy()
     {
         var cluster = Start(1, quietSeconds: 30);
@@ -56,6 +58,7 @@ public sealed class SmallMemoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_node_that_is_full_of_open_workflows_says_so()
     {
         var cluster = Start(1);

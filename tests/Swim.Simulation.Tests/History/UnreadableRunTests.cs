@@ -56,6 +56,7 @@ public sealed class UnreadableRunTests
     }
 
     [Theory, InlineData(1), InlineData(2)]
+    [Trait("Speed", "Long")]
     public void A_backup_leaves_unreadable_runs_out_only_on_request_and_counts_them(int nodes)
     {
         var cluster = new SealingCluster(nodes, adjust: static world => world.Replicas = 1);
@@ -88,6 +89,7 @@ public sealed class UnreadableRunTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
+    [Trait("Speed", "Long")]
     public void A_second_node_settles_soon_after_a_bad_checksum_and_waits_longer_for_a_missing_file(bool isMissing)
     {
         var options = AtOnce with { RewriteAfter = TimeSpan.FromHours(2) };

@@ -100,6 +100,7 @@ public sealed class ContinuationTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Its_timeout_counts_from_the_end_of_its_parent()
     {
         const string Hurried = """{"name":"job","timeout":"8s","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":5000}}]}""";

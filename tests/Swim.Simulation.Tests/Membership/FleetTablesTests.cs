@@ -6,6 +6,7 @@ namespace Swim.Simulation.Tests.Membership;
 public sealed class FleetTablesTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_tables_hold_the_figures_of_the_runs_and_how_ours_stands_to_plain_SWIM()
     {
         var scenario = FleetScenario.Find("detect")!;

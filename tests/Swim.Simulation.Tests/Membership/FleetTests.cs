@@ -15,6 +15,7 @@ public sealed class FleetTests
     };
 
     [Theory, MemberData(nameof(Small))]
+    [Trait("Speed", "Long")]
     public void The_same_seed_gives_the_same_trace_and_figures(string name, int nodes)
     {
         var scenario = FleetScenario.Find(name)!;
@@ -154,6 +155,7 @@ public sealed class FleetTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Plain_SWIM_takes_longer_than_ours()
     {
         double Full(Baseline baseline) => FleetScenario.Find("detect")!.Run(32, 1, baseline)["full_detection_p50_s"];

@@ -18,6 +18,7 @@ public sealed class ForkTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void Nothing_starts_after_a_fork_until_the_run_is_forced(bool keepsEffects)
     {
         var (cluster, order) = Begin(Charge, AwaitApproval, Charge, AwaitApproval, Ship);
@@ -35,6 +36,7 @@ public sealed class ForkTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void A_fork_in_a_child_halts_the_tree_and_is_settled_at_its_top(bool keepsEffects)
     {
         var (cluster, order) = Begin(Charge, Child, Retract, AwaitApproval, Charge, AwaitApproval, Ship, Back);
@@ -68,6 +70,7 @@ public sealed class ForkTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void Force_ends_the_children_of_both_branches_and_undoes_their_charges(bool plannerRunsOn)
     {
         var (cluster, order) = Begin(Retract, AwaitApproval, Child, Charge, AwaitApproval, Back);
@@ -82,6 +85,7 @@ public sealed class ForkTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void Where_one_side_has_shipped_and_the_other_refunded_no_further_undo_starts(bool shipsFirst)
     {
         var (cluster, order) = Begin(Charge, AwaitApproval, Charge, Ship);
@@ -99,6 +103,7 @@ public sealed class ForkTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Force_ends_a_child_of_the_kept_branch_although_the_run_has_ended_on_the_other()
     {
         var (cluster, order) = Begin(Retract, AwaitApproval, Child, Charge, AwaitApproval, Back);
@@ -111,6 +116,7 @@ public sealed class ForkTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_run_that_has_ended_on_both_branches_keeps_its_end_when_it_is_forced()
     {
         var (cluster, order) = Begin(Retract, AwaitApproval, Charge);

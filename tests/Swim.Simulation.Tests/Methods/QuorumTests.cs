@@ -138,6 +138,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void An_owner_that_has_lost_its_disk_makes_no_quorum_with_one_that_was_away()
     {
         var cluster = new MethodCluster(3);

@@ -33,6 +33,7 @@ public sealed class RingChangeTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void Runs_go_on_while_all_pods_are_replaced(int pods)
     {
         var cluster = new MethodCluster(pods, spares: pods, arePods: true);

@@ -20,10 +20,12 @@ public sealed class CentreRuns
     [InlineData("centre", 1)]
     [InlineData("centre", 2)]
     [InlineData("centre-lost", 1)]
+    [Trait("Speed", "Long")]
     public void Nothing_is_lost_when_a_centre_comes_and_goes(string scenario, ulong seed) =>
         Assert.Empty(ScenarioRunner.Run(Scenario.Find(scenario)!, 5, seed).Broken);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Throughput_grows_with_the_nodes_unless_one_plans_for_all()
     {
         var ofEight = RateOf(8, hasCentre: false);

@@ -13,6 +13,7 @@ public sealed class DeterminismTests
     public static TheoryData<string, int, ulong> Runs { get; } = new() { { "mixed", 6, 1 }, { "mixed", 6, 2 }, { "restart", 5, 3 }, { "split", 5, 4 }, { "join", 30, 5 }, { "cold", 10, 6 } };
 
     [Theory, MemberData(nameof(Runs))]
+    [Trait("Speed", "Long")]
     public void The_same_seed_twice_gives_the_same_trace_in_one_process(string name, int nodes, ulong seed)
     {
         var scenario = Scenario.Find(name)!;
@@ -50,6 +51,7 @@ public sealed class DeterminismTests
     }
 
     [Theory, MemberData(nameof(Runs))]
+    [Trait("Speed", "Long")]
     public async Task The_same_seed_gives_the_same_trace_in_another_process(string name, int nodes, ulong seed)
     {
         var here = ScenarioRunner.Run(Scenario.Find(name)!, nodes, seed);

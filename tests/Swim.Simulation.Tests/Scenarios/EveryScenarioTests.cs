@@ -15,6 +15,7 @@ public sealed class EveryScenarioTests
     public static TheoryData<string> OfMembership { get; } = [.. FleetScenario.All.Select(static one => one.Name).Except(Experiments)];
 
     [Theory, MemberData(nameof(OfNodes))]
+    [Trait("Speed", "Long")]
     public void Every_promise_holds_and_work_is_accepted(string name)
     {
         var run = ScenarioRunner.Run(Scenario.Find(name)!, name == "split-1h" ? 2 : 5, 21);
@@ -24,7 +25,21 @@ public sealed class EveryScenarioTests
         Assert.InRange(run.Metrics.GetValueOrDefault("acked"), run.Workflows / 3, run.Workflows);
     }
 
+    [Theory]
+    [InlineData("everything", 1, 1)]
+    [InlineData("everything", 3, 2)]
+    [InlineData("methods", 3, 1)]
+    [InlineData("flow", 3, 1)]
+    [InlineData("sagas", 3, 1)]
+    [InlineData("schedules", 3, 1)]
+    public void Every_promise_holds_in_a_sample_of_the_main_scenarios(string name, int nodes, ulong seed)
+    {
+        var run = ScenarioRunner.Run(Scenario.Find(name)!, nodes, seed);
+        Assert.True(run.IsOk, $"{run.Spec.Command}\n{string.Join('\n', run.Broken)}");
+    }
+
     [Theory, MemberData(nameof(OfMembership))]
+    [Trait("Speed", "Long")]
     public void Every_promise_of_membership_holds(string name)
     {
         var nodes = name switch

@@ -19,6 +19,7 @@ public sealed class EverythingTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_command_of_a_run_without_some_features_repeats_it()
     {
         var run = ScenarioRunner.Run(Line("--scenario everything --without keys,HISTORY").Spec(5));
@@ -42,6 +43,7 @@ public sealed class EverythingTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_hunt_ends_with_the_first_seed_that_fails()
     {
         var spec = new RunSpec(Scenario.Find("restart")!, 2, 0);

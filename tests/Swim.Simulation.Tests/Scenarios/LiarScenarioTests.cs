@@ -13,6 +13,7 @@ public sealed class LiarScenarioTests
         Assert.Empty(ScenarioRunner.Run(Scenario.Find("liar")!, 4, 6).Broken);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Nodes_hold_impossible_lineages_and_statuses_and_go_on()
     {
         var held = new List<WorkflowCells>();

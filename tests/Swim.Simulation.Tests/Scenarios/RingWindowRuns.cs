@@ -11,6 +11,7 @@ public sealed class RingWindowRuns
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void Eight_nodes_that_join_within_a_second_make_few_rings(ulong seed)
     {
         var cluster = new Simulator(seed, After);

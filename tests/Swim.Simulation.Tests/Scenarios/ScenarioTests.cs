@@ -12,6 +12,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void Thirty_nodes_form_a_full_view(ulong seed) => Holds("join", 30, seed);
 
     [Theory]
@@ -33,9 +34,11 @@ public sealed class ScenarioTests
     [InlineData("returned-retry", 4, 5)]
     [InlineData("returned-retry", 4, 13)]
     [InlineData("returned-retry", 4, 28)]
+    [Trait("Speed", "Long")]
     public void Control_flow_and_retries_by_hand_end_as_the_oracle_says(string name, int nodes, ulong seed) => Holds(name, nodes, seed);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void An_undo_whose_workflow_was_deleted_on_the_other_side_is_not_counted_as_queued() => Holds("sagas-split", 4, 182);
 
     public static TheoryData<int, ulong> ColdStarts
@@ -50,11 +53,13 @@ public sealed class ScenarioTests
 
     /// <summary>With a first retry after 1 s most runs of ten nodes and more were too late.</summary>
     [Theory, MemberData(nameof(ColdStarts))]
+    [Trait("Speed", "Long")]
     public void Nodes_that_start_at_one_moment_before_their_seeds_soon_all_plan(int nodes, ulong seed) => Holds("cold", nodes, seed);
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void Crashed_nodes_are_found_by_all_others(ulong seed) => Holds("crash", 30, seed);
 
     [Theory]
@@ -67,12 +72,14 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void No_task_of_a_majority_runs_twice_at_once_and_all_of_them_end_after_the_heal(ulong seed) => Holds("majority", 7, seed);
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void What_was_acked_survives_the_crash_of_all_nodes_and_ends(ulong seed) => Holds("restart", 8, seed);
 
     [Theory]
@@ -80,6 +87,7 @@ public sealed class ScenarioTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(7)]
+    [Trait("Speed", "Long")]
     public void Where_only_packets_are_blocked_nobody_is_suspected(ulong seed) => Holds("no-udp", 5, seed);
 
     [Theory]
@@ -87,6 +95,7 @@ public sealed class ScenarioTests
     [InlineData("upgrade", 2)]
     [InlineData("upgrade-split", 1)]
     [InlineData("upgrade-split", 2)]
+    [Trait("Speed", "Long")]
     public void Nodes_of_two_language_levels_run_what_each_understands_and_lose_nothing(string scenario, ulong seed)
     {
         var (held, level) = (0, 0);
@@ -102,6 +111,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void What_is_forgotten_stays_so_and_what_lives_is_kept_while_nodes_are_away_for_longer_than_the_retention(ulong seed)
     {
         var (collected, floors) = (0L, 0);
@@ -116,6 +126,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void Contexts_forget_who_writes_no_more_and_nobody_numbers_writes_anew(ulong seed)
     {
         var (most, retired) = (0, 0L);
@@ -130,6 +141,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void Where_contexts_are_full_what_was_accepted_goes_on_and_every_promise_holds(ulong seed)
     {
         var full = new HashSet<int>();
@@ -142,6 +154,7 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void State_that_decayed_on_the_disk_of_one_node_comes_back_from_the_others(ulong seed)
     {
         var (buckets, places) = (0, 0);
@@ -156,6 +169,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void Shares_follow_weights_that_change_under_load_and_nothing_is_lost(ulong seed)
     {
         BucketMap[] maps = [];
@@ -171,11 +185,13 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(2)]
     [InlineData(5)]
+    [Trait("Speed", "Long")]
     public void A_cancelled_task_stops_also_where_the_first_word_to_its_executor_is_lost(ulong seed) => Holds("cancel", 7, seed);
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void What_a_node_had_begun_that_never_comes_back_is_ended_by_the_others(ulong seed) => Holds("lost", 6, seed);
 
     /// <summary>In the first an answer changed; in the others a planner that had stood still ran again what another had planned in its place.</summary>
@@ -183,6 +199,7 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(5)]
     [InlineData(7)]
+    [Trait("Speed", "Long")]
     public void Where_nodes_stand_still_and_go_on_no_answer_changes_and_nothing_runs_twice_that_may_not(ulong seed) => Holds("silent", 6, seed);
 
     /// <summary>With a fixed time for repair and little patience, each of these ran a finished task again.</summary>
@@ -190,12 +207,14 @@ public sealed class ScenarioTests
     [InlineData(4)]
     [InlineData(6)]
     [InlineData(11)]
+    [Trait("Speed", "Long")]
     public void A_node_that_returns_among_slow_ones_runs_nothing_that_they_finished(ulong seed) => Holds("slow", 3, seed);
 
     [Theory]
     [InlineData(5, 2)]
     [InlineData(5, 5)]
     [InlineData(12, 6)]
+    [Trait("Speed", "Long")]
     public void No_slot_stays_free_while_a_task_waits(int nodes, ulong seed) => Holds("queue", nodes, seed);
 
     /// <summary>
@@ -207,6 +226,7 @@ public sealed class ScenarioTests
     [InlineData(5, 7)]
     [InlineData(5, 30)]
     [InlineData(7, 322)]
+    [Trait("Speed", "Long")]
     public void Seeds_that_once_broke_a_promise_keep_all(int nodes, ulong seed) => Holds("mixed", nodes, seed);
 
     [Theory]
@@ -219,6 +239,7 @@ public sealed class ScenarioTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Speed", "Long")]
     public void Where_both_sides_of_a_split_got_different_results_all_are_told_and_each_policy_is_kept(ulong seed)
     {
         var run = Holds("flips", 6, seed);
@@ -228,12 +249,14 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public void Results_that_depend_on_who_ran_a_task_go_through_every_fault(ulong seed) => Holds("flips-mixed", 6, seed);
 
     [Theory]
     [InlineData("leave", 6, 4)]
     [InlineData("majority", 7, 222)]
     [InlineData("alone", 5, 4)]
+    [Trait("Speed", "Long")]
     public void Who_takes_all_others_for_dead_does_not_say_that_two_have_something(string scenario, int nodes, ulong seed) => Holds(scenario, nodes, seed);
 
     private static RunResult Holds(string scenario, int nodes, ulong seed, Action<Simulator>? prepare = null)

@@ -13,6 +13,7 @@ public sealed class ScheduleScenarioTests
         Assert.Empty(ScenarioRunner.Run(Scenario.Find(name)!, 3, seed).Broken);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Schedules_go_on_in_buckets_that_have_dropped_tombstones()
     {
         Simulator? cluster = null;

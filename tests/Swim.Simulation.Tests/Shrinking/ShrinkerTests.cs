@@ -11,6 +11,7 @@ public sealed class ShrinkerTests
     private static readonly RunSpec Whole = new(NoCrashChecker.AddTo(Scenario.Find("restart")!), 4, 2);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_smaller_run_is_always_the_same_and_breaks_the_same_promise_when_its_command_is_typed()
     {
         var shrinker = new Shrinker(Whole);

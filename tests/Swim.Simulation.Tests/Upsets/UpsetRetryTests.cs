@@ -20,6 +20,7 @@ public sealed class UpsetRetryTests
     public static TheoryData<Upset> Upsets => [.. Enum.GetValues<Upset>()];
 
     [Theory, MemberData(nameof(Upsets))]
+    [Trait("Speed", "Long")]
     public void A_task_and_an_undo_wait_as_long_as_asked_and_a_deleted_one_never_returns(Upset upset)
     {
         var cluster = new UpsetCluster(upset) { Handler = static _ => Quota };

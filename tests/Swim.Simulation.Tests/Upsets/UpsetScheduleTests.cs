@@ -19,6 +19,7 @@ public sealed class UpsetScheduleTests
     public static TheoryData<Upset> Upsets => [.. Enum.GetValues<Upset>()];
 
     [Theory, MemberData(nameof(Upsets))]
+    [Trait("Speed", "Long")]
     public void A_stranded_run_is_kept_and_holds_no_tick(Upset upset)
     {
         var cluster = new UpsetCluster(upset);
@@ -35,6 +36,7 @@ public sealed class UpsetScheduleTests
     }
 
     [Theory, MemberData(nameof(Upsets))]
+    [Trait("Speed", "Long")]
     public void Each_tick_is_caught_up_once(Upset upset)
     {
         var cluster = new UpsetCluster(upset);
@@ -68,6 +70,7 @@ public sealed class UpsetScheduleTests
     [Theory, InlineData(10, 25), InlineData(2, 8), InlineData(5, 5), InlineData(1, 3)]
     [InlineData(1, 999, OverlapPolicy.CancelRunning), InlineData(2, 999, OverlapPolicy.CancelRunning)]
     [InlineData(5, 999, OverlapPolicy.CancelRunning), InlineData(10, 999, OverlapPolicy.CancelRunning)]
+    [Trait("Speed", "Long")]
     public void A_short_stop_leaves_no_backlog_for_a_slow_job(int period, int takes, OverlapPolicy overlap = OverlapPolicy.Skip)
     {
         var cluster = new UpsetCluster(Upset.Restart);

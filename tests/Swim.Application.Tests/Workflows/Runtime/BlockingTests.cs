@@ -61,6 +61,7 @@ public sealed class BlockingTests
     }
 
     [Fact, Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task A_run_is_blocked_at_its_limits_of_steps_and_bytes()
     {
         var many = new PlayedRun(wf => RetryAsync(() => Task.WhenAll(Repeat(25_000, () => wf.DelayAsync(TimeSpan.Zero)))));

@@ -206,6 +206,7 @@ public sealed class ReplayTests
     }
 
     [Fact, Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task Ten_thousand_calls_share_a_document_and_are_matched_in_reverse_with_a_new_member()
     {
         var values = Enumerable.Range(0, 10_000);

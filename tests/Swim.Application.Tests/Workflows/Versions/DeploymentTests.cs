@@ -21,6 +21,7 @@ public sealed class DeploymentTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_mend_that_a_mismatch_names_continues_runs_from_before_and_during_the_faulty_deployment()
     {
         await DeployAsync<FirstParcel>();

@@ -43,6 +43,7 @@ public sealed class DevClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task With_a_directory_it_goes_on_where_it_was_and_shares_it_with_nobody()
     {
         var data = Path.Combine(_directory, "kept");

@@ -17,6 +17,7 @@ public sealed class NodeStopTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_program_may_finish_and_one_that_the_signal_has_ended_runs_again()
     {
         string finishes, signalled;
@@ -36,6 +37,7 @@ public sealed class NodeStopTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_program_that_needs_longer_than_the_drain_is_stopped_and_not_lost()
     {
         string id;

@@ -57,6 +57,7 @@ public sealed class MajorityTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_larger_side_goes_on()
     {
         var cluster = new KernelCluster(3);
@@ -198,6 +199,7 @@ public sealed class MajorityTests
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
+    [Trait("Speed", "Long")]
     public void A_voter_that_left_and_was_forgotten_by_some_holds_nobody_up(bool byPlanner, bool byOthers)
     {
         var cluster = new KernelCluster(5);

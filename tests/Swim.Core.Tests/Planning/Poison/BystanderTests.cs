@@ -18,6 +18,7 @@ public sealed class BystanderTests
     [InlineData(3, Host.Application, 10)]
     [InlineData(1, Host.Worker, 3)]
     [InlineData(3, Host.Worker, 3)]
+    [Trait("Speed", "Long")]
     public void Only_the_killer_is_poisoned(int nodes, Host host, int attemptsMax)
     {
         var cluster = new CrashingCluster(nodes, host);
@@ -34,6 +35,7 @@ public sealed class BystanderTests
     [InlineData(0)]
     [InlineData(30_000)]
     [InlineData(300_000)]
+    [Trait("Speed", "Long")]
     public void A_killer_is_found_however_long_it_takes_to_strike(int afterMs)
     {
         var cluster = new CrashingCluster(1, Host.Worker);
@@ -47,6 +49,7 @@ public sealed class BystanderTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_job_survives_several_killers_at_once_and_one_after_the_other()
     {
         var cluster = new CrashingCluster(3, Host.Worker);

@@ -15,6 +15,7 @@ public sealed class FreeSlotTests
     [InlineData(3, 1)]
     [InlineData(12, 2)]
     [InlineData(50, 1)]
+    [Trait("Speed", "Long")]
     public void One_workflow_uses_every_slot_of_the_cluster_at_once(int nodes, int slots)
     {
         var cluster = new KernelCluster(nodes, slots);

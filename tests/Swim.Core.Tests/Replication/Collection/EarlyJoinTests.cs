@@ -34,12 +34,14 @@ public sealed class EarlyJoinTests
     [InlineData(1, 3, false)]
     [InlineData(3, 3, false)]
     [InlineData(3, 3, true)]
+    [Trait("Speed", "Long")]
     public void Data_of_an_earlier_release_merges_whole_at_its_first_start(int first, int second, bool areBothOld) =>
         Assert.Equal((Jobs, 0, true), AfterUpgrade(first, second, areBothOld));
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void Work_that_grew_old_during_a_stop_or_a_sleep_is_kept(bool sleeps)
     {
         var two = new TwoClusters(2, 1, oldNodes: 0);
@@ -107,6 +109,7 @@ public sealed class EarlyJoinTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_copy_of_a_directory_from_before_the_origin_brings_no_deleted_job_back()
     {
         const string Mail = "{tasks:[{id:w, wait_for:{delay:5s}}, {id:a, depends_on:[w], echo(1)}]}";

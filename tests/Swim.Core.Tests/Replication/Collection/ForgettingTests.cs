@@ -88,6 +88,7 @@ public sealed class ForgettingTests
     [Theory]
     [InlineData(false, 0, 20)]
     [InlineData(true, 3, 50)]
+    [Trait("Speed", "Long")]
     public void After_a_join_the_lag_counts_from_the_last_horizon(bool isOneDown, int alarms, int lagSeconds)
     {
         var cluster = new KernelCluster(4, absent: 1, forgetting: _quick);
@@ -118,6 +119,7 @@ public sealed class ForgettingTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void An_old_copy_of_a_log_runs_no_deleted_job_again(bool isOneOwnerDown) => Assert.Equal((0, 0), StartFromOldCopy(isOneOwnerDown));
 
     private static (int Repeated, long Held) StartFromOldCopy(bool isOneOwnerDown)

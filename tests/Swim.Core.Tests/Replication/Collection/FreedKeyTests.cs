@@ -28,10 +28,12 @@ public sealed class FreedKeyTests
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_job_under_a_freed_key_stays_on_every_owner_and_in_its_log(int nodes) =>
         Assert.True(AllStay(nodes, losesDefinitions: false));
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_job_under_a_freed_key_stays_if_the_pushes_of_its_definition_are_lost() => Assert.True(AllStay(3, losesDefinitions: true));
 
     [Fact]

@@ -30,6 +30,7 @@ public sealed class JoinedClustersTests
     [InlineData(1, 1)]
     [InlineData(2, 1)]
     [InlineData(3, 3)]
+    [Trait("Speed", "Long")]
     public void They_merge_whole(int first, int second)
     {
         var (cluster, reminders) = Join(first, second);

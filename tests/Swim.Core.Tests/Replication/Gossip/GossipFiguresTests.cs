@@ -15,6 +15,7 @@ public class GossipFiguresTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
+    [Trait("Speed", "Long")]
     public void A_rumour_reaches_99_of_100_nodes_in_six_rounds_with_900_messages(int seed)
     {
         var cluster = GossipRuns.Hundred((ulong)seed);
@@ -38,6 +39,7 @@ public class GossipFiguresTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void All_hold_the_same_once_a_rumour_has_spread()
     {
         var cluster = GossipRuns.Hundred(6);

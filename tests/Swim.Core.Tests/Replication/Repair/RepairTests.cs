@@ -42,6 +42,7 @@ public sealed class RepairTests
     [InlineData(10)]
     [InlineData(100)]
     [InlineData(1_000)]
+    [Trait("Speed", "Long")]
     public void What_the_contexts_do_not_tell_the_symbols_do(int differences)
     {
         var theirs = Range(1, Common).Where((_, index) => index >= differences / 2);
@@ -115,6 +116,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_context_is_learned_with_the_last_page_only_and_a_broken_stream_goes_on_where_it_was()
     {
         Fill(1, Range(1, 40_000), 40_000);
@@ -180,6 +182,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Whatever_answers_come_repair_goes_on()
     {
         for (var seed = 1UL; seed <= 25; seed++)
@@ -195,7 +198,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Two_replicas_become_equal_whatever_they_hold_and_whatever_is_lost_and_no_context_is_ever_ahead()
     {
         for (var seed = 1UL; seed <= 25; seed++)

@@ -14,6 +14,7 @@ public sealed class SymbolDecoderTests
     [InlineData(100, 40, 1.6)]
     [InlineData(1_000, 10, 1.5)]
     [InlineData(10_000, 2, 1.4)]
+    [Trait("Speed", "Long")]
     public void Differences_are_found_with_the_symbols_the_paper_tells(int differences, int runs, double symbolsEach)
     {
         var symbols = 0L;
