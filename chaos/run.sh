@@ -3,6 +3,7 @@
 # node, and had its effect once. The last line of standard output is the scorecard, one JSON object.
 #   chaos/run.sh SCENARIO... [--seconds N] [--seed N] [--timelines FOLDER]
 #   chaos/run.sh --all                    all of those listed below; exits 0 only if each was run and held
+#   chaos/run.sh --list                   prints their names
 #   chaos/run.sh --compose [SCENARIO...]  the cuts, or those named, between the containers of docker-compose.cluster.yml
 #   chaos/run.sh soak [--minutes N] [--rounds NAME,...]    all features under one fault after the other (default 60 minutes, all rounds)
 #   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER
@@ -34,7 +35,7 @@ PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) MINUTES='' ROUNDS='' TIMELINES='' OLDE
 CHOSEN=() WORK='' NEEDS='' DETECT_MS=-1
 
 usage() {
-  sed -n '2,15s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2
+  sed -n '2,16s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2
   echo "SCENARIO: ${PLAIN[*]} ${MIXED[*]}" | fold -sw 140 >&2
   echo "NAME of a round: ${SOAK_ROUNDS[*]}" | fold -sw 140 >&2
   exit 2
@@ -66,6 +67,10 @@ read_options() {
   while (($# > 0)); do
     case "$1" in
       --all) CHOSEN=("${PLAIN[@]}" "${MIXED[@]}") ;;
+      --list)
+        printf '%s\n' "${PLAIN[@]}" "${MIXED[@]}"
+        exit
+        ;;
       --compose) IN_CONTAINERS=1 ;;
       --without-sync) WITHOUT_SYNC=1 ;;
       --*)

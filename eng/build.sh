@@ -1,12 +1,12 @@
 # Sourced by scripts that run a program of this repository from source. Needs ROOT (eng/env.sh).
 
-# build_project PATH: builds a project or the solution without analyzers, which saves time. scripts/check.sh builds the
-# solution with them, and then sets SWIM_BUILT so that its steps do not build again.
+# build_project PATH: builds a project or the solution without analyzers, which saves time, unless RunAnalyzers is true.
+# scripts/check.sh builds the solution with them, and then sets SWIM_BUILT so that its steps do not build again.
 build_project() (
   [[ -z ${SWIM_BUILT:-} ]] || return 0
   # shellcheck source=frugal.sh
   source "$ROOT/eng/frugal.sh"
-  dotnet build "$1" -c Release -p:RunAnalyzers=false --tl:off -nologo -v:quiet
+  dotnet build "$1" -c Release "-p:RunAnalyzers=${RunAnalyzers:-false}" --tl:off -nologo -v:quiet
 )
 
 build_swim() { build_program Swim.Cli swim "$ROOT/src" "$ROOT/protos"; }

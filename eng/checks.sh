@@ -1,61 +1,100 @@
 # shellcheck shell=bash
-# Sourced by scripts/check.sh, in the root of the repository: the checks that run only after a change of their files.
-# A checksum of those files is recorded when a check passes. The checksums are committed, so that any clone knows, also a shallow one.
+# Sourced by scripts/check.sh, in the root of the repository: the list of all checks.
+#
+# A check's group says when it runs:
+#   always              in every CI run, and before a release
+#   integration, chaos  one of each group in a CI run, in rotation; all of them before a release
+#   release             only before a release
+#   experiment          only with --experiments
+# A check exits with 77 if this machine can't run it.
+# shellcheck disable=SC2034 # check.sh reads these variables.
 
-readonly PASSED=eng/checks-passed.txt
+# 0.5.0
+readonly LAST_RELEASE=5b071e7c
+
+# These run on virtual time, so they can use whatever CPU time the checks with real clusters leave.
+readonly BACKGROUND_CHECKS=(sweeps planted-bugs more-seeds)
+
 CHECKS=()
-declare -A CHECK_COMMAND=() CHECK_PATHS=() CHECKSUM=()
+declare -A CHECK_GROUP=() CHECK_COMMAND=()
 
-# define_check NAME COMMAND PATH...: the helpers that most checks use count for all.
+# define_check GROUP NAME COMMAND...
 define_check() {
-  CHECKS+=("$1")
-  CHECK_COMMAND[$1]=$2
-  CHECK_PATHS[$1]="${*:3} eng/cluster.sh eng/foreign.sh"
+  CHECKS+=("$2")
+  CHECK_GROUP[$2]=$1
+  CHECK_COMMAND[$2]="${*:3}"
 }
 
-# define_chaos SCENARIO PATH...
-define_chaos() { define_check "$1" "chaos/run.sh $1 --seconds 2" chaos/{run.sh,parts,Swim.Chaos} "${@:2}"; }
+# checks_in GROUP...: prints their names in the order in which they run.
+checks_in() {
+  local name
+  for name in "${CHECKS[@]}"; do
+    if [[ " $* " == *" ${CHECK_GROUP[$name]} "* ]]; then echo "$name"; fi
+  done
+}
+
+chaos_group_of() {
+  case "$1" in
+    # kill-loop kills one node, two and all of them, as kill and restart-all do; payments cuts the network as partition-symmetric does.
+    kill-loop | payments) echo always ;;
+    pause | power-loss | disk-full | partition-three-way | delay | pods | pods-ephemeral-node | shop-pair | methods | versions) echo chaos ;;
+    *) echo release ;;
+  esac
+}
 
 define_checks() {
-  local core=src/Swim.Core node=src/Swim.Node
-  local packaging=(global.json Directory.*.props src/*/*.csproj eng/*.props)
-  local storage=("$core"/{Storage,Cells/Checkpoints,Kernel/FullDiskInputs.cs,Kernel/HeldOutputs.cs} "$node"/{Disk,Platform})
-  local network=("$core/Membership" "$node"/{Transport,Hosting/MembershipLoop.cs})
-  local pods=(samples/{kubernetes,shop/App} chaos/scenarios/pods*.sh "$core"/{Membership,Replication/Handoff}
-    "$node"/{Configuration,Embedding,Startup,Hosting/Departure.cs,Hosting/DroppedRemover.cs})
+  local name group scenarios
+  define_check always format check_format
+  define_check always lint scripts/lint.sh
+  define_check always patches scripts/planted-bugs.sh --check
+  define_check always tests scripts/test.sh --strict
+  define_check always long-tests scripts/test.sh --strict --long
+  define_check always coverlet under_coverlet
+  define_check always packages scripts/package.sh --built
+  define_check always docs scripts/docs.sh
+  define_check always demo scripts/demo.sh
+  define_check always sweeps scripts/sweeps.sh
 
-  define_check actionlint scripts/actionlint.sh scripts/actionlint.sh .github
-  define_check peers build_peers tests/peers/dotnet tests/Swim.Load Directory.*.props .editorconfig
-  define_check foreign scripts/foreign.sh scripts/foreign.sh tests/foreign/{curl,node,python} protos Directory.Packages.props \
-    "$node"/{Api,Calls,Grpc,Http,Security,Serving,Transport,Trust} "$core/Contract" "$core/*Codec.cs"
-  define_check workers scripts/workers.sh scripts/workers.sh samples/workers tests/foreign/node/package*.json \
-    protos/swim/v1/workers.proto "$core/Execution/Workers" "$node"/{Workers,Pools,Grpc/Worker{sService,Stream}.cs} src/Swim.Client/Handlers
-  define_check mcp scripts/mcp.sh scripts/mcp.sh tests/foreign/mcp "$node"/{Mcp,Pools} src/Swim.Cli/Mcp Directory.Packages.props
-  define_check native-packages scripts/package.sh scripts/package.sh eng/ahead.package.proj eng/startup/startup.mibc "${packaging[@]}"
-  define_check prometheus scripts/prometheus.sh {scripts,eng}/prometheus.sh tests/foreign/prometheus \
-    docs/operations/grafana-dashboard.json "$node"/{Observability,Api/Pages}
-  define_check nginx scripts/nginx.sh {scripts,eng}/nginx.sh tests/foreign/python docs/operations/cluster.md "$node"/{Http,Api,Startup}
-  define_check kubernetes scripts/kubernetes.sh scripts/kubernetes.sh samples/kubernetes
-  define_check wine scripts/wine.sh scripts/wine.sh eng/archive.* samples/shop/App src/Swim.Cli/Platform "${storage[@]}" "${packaging[@]}"
-  define_check history long_history tests/Swim.Benchmarks/HistoryBenchmark.cs "$core"/{Sealing,Cells/Packs,Replication/Packs}
-  define_chaos pause chaos/scenarios/kills.sh "${network[@]}"
-  define_chaos power-loss chaos/scenarios/power-loss.sh "${storage[@]}" "$core/Sealing"
-  define_chaos disk-full chaos/scenarios/disk-full.sh "${storage[@]}" "$core/Sealing"
-  define_chaos partition-three-way chaos/scenarios/partitions.sh "${network[@]}" "$core/Replication"
-  define_chaos delay chaos/scenarios/links.sh "${network[@]}"
-  define_chaos pods "${pods[@]}"
-  define_chaos pods-ephemeral-node "${pods[@]}"
-  define_chaos shop-pair chaos/scenarios/shop-pair.sh samples/shop/App src/Swim.EntityFrameworkCore "$node/Embedding" "$core/Api/Absence.cs"
-  define_chaos methods chaos/scenarios/methods.sh "$core"/{Agreement,Planning/Methods,Runs/Journals} src/Swim.Client/Workflows
-  define_chaos versions chaos/scenarios/{methods,versions}.sh "$core"/{Planning/Credits,Execution/Workers} src/Swim.Client/Workflows
-  define_check containers scripts/containers.sh scripts/containers.sh Dockerfile .dockerignore docker-compose.*.yml \
-    eng/{ahead.proj,ahead.sh,compose.sh,engine.sh} tests/foreign/python/through_two_nodes.py "${packaging[@]}"
+  for name in actionlint foreign workers mcp prometheus nginx kubernetes wine; do define_check integration "$name" "scripts/$name.sh"; done
+  define_check integration peers build_peers
+  define_check integration history long_history
+  define_check integration native-packages scripts/package.sh
+
+  scenarios="$(chaos/run.sh --list)"
+  for name in $scenarios; do
+    define_check "$(chaos_group_of "$name")" "$name" chaos/run.sh "$name" --seconds 2
+    # The short forms of these scenarios leave out whole cases; those of the others only have fewer rounds.
+    if [[ $name == @(partition-majority|pods|pods-ephemeral|methods) ]]; then group=release; else group=experiment; fi
+    define_check "$group" "full-$name" chaos/run.sh "$name"
+  done
+
+  for name in upgrade to-tls; do define_check release "$name" chaos/run.sh "$name" --older "$LAST_RELEASE"; done
+  define_check release aspire scripts/aspire.sh
+  define_check release planted-bugs scripts/planted-bugs.sh
+  define_check release more-seeds scripts/sim.sh --scenario everything,methods --seeds 17-100
+  define_check integration containers scripts/containers.sh
+
+  define_check experiment all-seeds scripts/sweeps.sh --all-seeds
+  for name in split-48h rollouts-100; do define_check experiment "$name" scripts/sim.sh --scenario "$name" --nodes 3; done
+  for name in cut-48h sweep-full calm-10k join-storm; do define_check experiment "$name" scripts/sim.sh --membership "$name"; done
 }
 
-# The load of the other engines is no part of the solution.
+# Only layout needs this tool: the build itself enforces code style and analyzers. Without loading projects it takes seconds.
+check_format() { dotnet format whitespace . --folder --verify-no-changes --exclude '**/obj/**' '**/bin/**' artifacts --verbosity quiet; }
+
+# The client reads the IL of an application's classes, which coverage rewrites.
+under_coverlet() {
+  local project
+  for project in Client Application; do
+    dotnet test "tests/Swim.$project.Tests" -c Release --no-build --tl:off --nologo --settings eng/rewritten-tests.runsettings \
+      --results-directory artifacts/rewritten-tests --filter 'Tests.Values|GeneratedValueTests' || return
+  done
+}
+
+# The load of the other engines is not part of the solution.
 build_peers() { dotnet build tests/peers/dotnet -c Release --tl:off -nologo -v:quiet; }
 
-# Only its answers count here: a missed time, exit code 1, says nothing on a busy machine.
+# Only its answers count here: exit code 1 means a missed time target, which says nothing on a busy machine.
 long_history() {
   local data status=0
   build_project tests/Swim.Benchmarks || return
@@ -63,39 +102,6 @@ long_history() {
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll history check "$data" 100000 || status=$?
   rm -rf "$data"
   ((status <= 1))
-}
-
-# checksum_of CHECK: covers its command and its files, committed or not. A path that is gone is an error, since it would watch nothing.
-checksum_of() {
-  local paths files
-  read -ra paths <<<"${CHECK_PATHS[$1]}"
-  files="$(git -c core.quotePath=false ls-files --cached --others --exclude-standard --error-unmatch -- "${paths[@]}")" || return
-  {
-    echo "${CHECK_COMMAND[$1]}"
-    # Git still lists a deleted file until that is staged.
-    LC_ALL=C sort -u <<<"$files" | xargs -d '\n' sha256sum 2>/dev/null || true
-  } | sha256sum | cut -c 1-16
-}
-
-# They are taken before the build, so that a file which is edited during the run does not count as checked.
-take_checksums() {
-  local name
-  for name in "${CHECKS[@]}"; do CHECKSUM[$name]="$(checksum_of "$name")"; done
-}
-
-has_passed() { grep -qxF "$1 ${CHECKSUM[$1]}" "$PASSED"; }
-
-record_pass() {
-  local paths
-  read -ra paths <<<"${CHECK_PATHS[$1]}"
-  if [[ $1 == native-packages && -n "$(git status --porcelain -- "${paths[@]}")" ]]; then
-    echo "$1 has packed the last commit, which lacks your changes of its files. It will run again."
-    return
-  fi
-  [[ "$(checksum_of "$1")" == "${CHECKSUM[$1]}" ]] || return 0
-  sed -i "/^$1 /d" "$PASSED"
-  echo "$1 ${CHECKSUM[$1]}" >>"$PASSED"
-  LC_ALL=C sort -o "$PASSED" "$PASSED"
 }
 
 define_checks

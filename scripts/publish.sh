@@ -89,7 +89,7 @@ try() {
 clone
 mkdir "$WORK/release"
 echo "publish: the packages"
-(cd "$WORK/clone" && dotnet pack -o "$WORK/release" --tl:off -nologo -v:quiet)
+(cd "$WORK/clone" && dotnet pack -o "$WORK/release" -p:AllPlatforms=true --tl:off -nologo -v:quiet)
 for system in "${systems[@]}"; do
   echo "publish: $system"
   archive="$(cd "$WORK/clone" && make_archive "$system" "$WORK/release" -p:PublishReadyToRun=true)"
@@ -103,4 +103,5 @@ mkdir -p "${RELEASE%/*}"
 mv "$WORK/release" "$RELEASE"
 (cd "$RELEASE" && du -h -- *)
 for archive in "${not_run[@]}"; do echo "publish: built, but NOT RUN: $archive"; done
+scripts/check.sh --status || echo "publish: the release check is INCOMPLETE. Run scripts/check.sh --release before you upload these files."
 echo "publish: all is in ${RELEASE#"$ROOT"/}"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The runs of the simulator that every change must pass, beyond those of the tests. Exits 0 only if all held.
 # It takes the first fifth of each range of seeds, or with --all-seeds the whole range.
-# With --release: those that are too long for that, and every planted bug.
+# With --release: every planted bug and the long simulations, through scripts/check.sh.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
 source "$ROOT/eng/frugal.sh"
@@ -12,6 +12,8 @@ if [[ $MODE != @(|--all-seeds|--release) ]]; then
   echo "usage: scripts/sweeps.sh [--all-seeds | --release]" >&2
   exit 2
 fi
+
+if [[ $MODE == --release ]]; then exec scripts/check.sh planted-bugs split-48h rollouts-100 cut-48h sweep-full calm-10k join-storm; fi
 
 # From a copy, so that a build beside it changes nothing.
 scripts/sim.sh --help >/dev/null
@@ -28,14 +30,6 @@ sweep() {
 seeds() {
   if [[ $MODE == --all-seeds ]]; then echo "$1-$2"; else echo "$1-$(($1 + ($2 - $1) / 5))"; fi
 }
-
-if [[ $MODE == --release ]]; then
-  sweep --mutants
-  sweep --scenario split-48h --nodes 3
-  sweep --scenario rollouts-100 --seed 1 --nodes 3
-  for scenario in cut-48h sweep-full calm-10k join-storm; do sweep --membership "$scenario"; done
-  exit
-fi
 
 # These use one processor, so they go first, while the other checks use the rest.
 for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done

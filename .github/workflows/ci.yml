@@ -57,7 +57,9 @@ jobs:
         if: ${{ failure() }}
         with:
           name: test-results
-          path: artifacts/tests
+          path: |
+            artifacts/tests*
+            artifacts/checks
 
   # These are the commands of docs/operations/systems.md.
   other-systems:
