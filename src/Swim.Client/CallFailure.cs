@@ -29,6 +29,9 @@ internal static class CallFailure
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure)
         || ErrorOf(failure)?.Code is Busy or QueueFull or "RATE_LIMITED";
 
+    /// <summary>True if a node has rejected the request, and would reject it again.</summary>
+    public static bool IsPermanentRefusal(RpcException failure) => ErrorOf(failure) is { Retryable: false };
+
     /// <summary>True where the connection broke during the call, so that the server may have done what it asked.</summary>
     public static bool MayHaveArrived(RpcException failure) =>
         CausesOf(failure).Any(static cause => cause is IOException) && !CausesOf(failure).Any(static cause => cause is HandshakeException);

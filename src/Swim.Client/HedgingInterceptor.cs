@@ -5,14 +5,14 @@ using Grpc.Core.Interceptors;
 namespace Swim.Client;
 
 /// <summary>
-/// Recovers from a lost response when there is no other server to fail over to. If the server answers a health check but not the call,
+/// Recovers from a lost response when there is no other server to fail over to. If the server answers a later request but not this one,
 /// the request is sent again (a hedged request). The original stays open, so a server that is merely slow still has the whole timeout.
 /// </summary>
 /// <remarks>
 /// Requests carry the same keys and IDs as in a failover, so a copy doesn't repeat their work. gRPC's own hedging policy doesn't fit: its
 /// delay is fixed for a method, while ours depends on the request.
 /// </remarks>
-/// <param name="server">Makes the health checks.</param>
+/// <param name="server">Sends the probe that tells a lost response from a slow server.</param>
 /// <param name="options">The client's timeouts, and its limit on rounds.</param>
 /// <param name="wait">How long the request asks the server to wait before it responds.</param>
 /// <param name="onHedge">Called with the name of the method before each copy is sent.</param>
@@ -24,9 +24,6 @@ internal sealed class HedgingInterceptor(CallInvoker server, SwimClientOptions o
     // A server that was slow answers all calls at nearly the same time. The original's response is the better one, because that of a
     // copy may only say that the work is already done.
     private static readonly TimeSpan GraceForOriginal = TimeSpan.FromSeconds(1);
-
-    private static readonly Marshaller<byte[]> Bytes = new(static bytes => bytes, static bytes => bytes);
-    private static readonly Method<byte[], byte[]> HealthCheck = new(MethodType.Unary, "grpc.health.v1.Health", "Check", Bytes, Bytes);
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         TRequest request,
@@ -68,19 +65,20 @@ internal sealed class HedgingInterceptor(CallInvoker server, SwimClientOptions o
         return await original.ResponseAsync.ConfigureAwait(false);
     }
 
-    // A frozen server must not get a copy: when it resumes, it could handle the copy before the original.
+    // A slow server must not get a copy, because that could change the outcome of the original. Unlike a health check, a lookup waits for
+    // the node's state loop and disk, so its response can't overtake one that they are holding up.
     private async Task<bool> AnswersOnlyOtherCallsAsync(Task responded)
     {
-        using var check = server.AsyncUnaryCall(HealthCheck, null, default, []);
-        await WaitAtMostAsync(Task.WhenAny(responded, check.ResponseHeadersAsync), options.ServerTimeout).ConfigureAwait(false);
-        if (!check.ResponseHeadersAsync.IsCompleted) return false;
+        using var probe = new V1.Workflows.WorkflowsClient(server).FindWorkflowAsync(new() { Key = "lost-response-probe" });
+        await WaitAtMostAsync(Task.WhenAny(responded, probe.ResponseAsync), options.ServerTimeout).ConfigureAwait(false);
+        if (!probe.ResponseAsync.IsCompleted) return false;
         await WaitAtMostAsync(responded, GraceForOriginal).ConfigureAwait(false);
         return !responded.IsCompleted;
     }
 
-    // A transient failure such as BUSY says nothing about the original, which may still succeed.
+    // A transient failure such as BUSY, or an error from a proxy, says nothing about the original, which may still succeed.
     private static bool IsFinal(Task response) => response.IsCompletedSuccessfully
-        || (response.Exception?.InnerException is RpcException failure && !CallFailure.IsOfThisServer(failure));
+        || (response.Exception?.InnerException is RpcException failure && CallFailure.IsPermanentRefusal(failure));
 
     private async Task WaitAtMostAsync(Task task, TimeSpan timeout) =>
         await task.WaitAsync(timeout, options.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

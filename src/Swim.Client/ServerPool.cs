@@ -9,10 +9,8 @@ namespace Swim.Client;
 /// <summary>One channel for each server, opened at first use, and which server to ask first. May be used from many threads.</summary>
 internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credential? credential, ILoggerFactory loggers) : IDisposable
 {
-    // Kestrel can lose the response that follows one which filled its HTTP/2 stream window: a window update that races with the last
-    // write leaves the pooled stream marked as scheduled, and its next response is never written
-    // (https://github.com/dotnet/aspnetcore/issues/53736). Unary responses are paged to stay below this size, although a
-    // stream with a slow reader can still fill it.
+    // Kestrel is reported to lose, rarely, the response that follows one which filled its HTTP/2 stream window
+    // (https://github.com/dotnet/aspnetcore/issues/53736). Unary responses are paged to stay below this size.
     public const int StreamWindowBytes = 4 * 1024 * 1024;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);

@@ -13,7 +13,7 @@ namespace Swim.Client.Tests;
 public sealed class HedgingTests : IDisposable
 {
     private readonly GrpcChannel _unusedChannel = GrpcChannel.ForAddress(FakeNode.NobodyAt().Uri);
-    private readonly HealthChecks _health = new();
+    private readonly Probes _probes = new();
     private readonly ManualClock _clock = new();
     private readonly Channel<PendingCall> _sent = Channel.CreateUnbounded<PendingCall>();
 
@@ -61,7 +61,9 @@ public sealed class HedgingTests : IDisposable
         for (var round = 1; round < 3; round++)
         {
             var copy = await AwaitCopyAsync();
-            copy.Body.SetException(FakeNode.Refusal(StatusCode.ResourceExhausted, "BUSY", "Later.", retryable: true));
+            copy.Body.SetException(round == 1
+                ? FakeNode.Refusal(StatusCode.ResourceExhausted, "BUSY", "Later.", retryable: true)
+                : new RpcException(new Status(StatusCode.Unknown, "A proxy has failed.")));
             copy.Headers.SetResult([]);
             await _clock.FireAsync();
             await copy.Disposed.Task;
@@ -76,7 +78,7 @@ public sealed class HedgingTests : IDisposable
     [Fact]
     public async Task A_frozen_server_gets_no_copy()
     {
-        _health.IsFrozen = true;
+        _probes.IsFrozen = true;
         var (result, original) = await StartOverdueAsync();
         for (var round = 1; round < 4; round++) await _clock.FireAsync();
 
@@ -107,7 +109,7 @@ public sealed class HedgingTests : IDisposable
         return (result, await NextCallAsync());
     }
 
-    // Ends the grace period after the health check, and leaves the timer of the copy unfired.
+    // Ends the grace period after the probe, and leaves the timer of the copy unfired.
     private async Task<PendingCall> AwaitCopyAsync()
     {
         await _clock.FireAsync();
@@ -121,7 +123,7 @@ public sealed class HedgingTests : IDisposable
         var method = new Method<SubmitWorkflowRequest, string>(
             MethodType.Unary, "service", "method", new(static _ => [], SubmitWorkflowRequest.Parser.ParseFrom), Marshallers.StringMarshaller);
         var context = new ClientInterceptorContext<SubmitWorkflowRequest, string>(method, null, default);
-        return new HedgingInterceptor(_unusedChannel.Intercept(_health), options, TimeSpan.FromSeconds(waitSeconds), static _ => { })
+        return new HedgingInterceptor(_unusedChannel.Intercept(_probes), options, TimeSpan.FromSeconds(waitSeconds), static _ => { })
             .AsyncUnaryCall(new SubmitWorkflowRequest { Document = new string('x', bytes) }, context, (_, _) => Send()).ResponseAsync;
     }
 
@@ -134,7 +136,7 @@ public sealed class HedgingTests : IDisposable
 
     private Task<PendingCall> NextCallAsync() => _sent.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
 
-    private sealed class HealthChecks : Interceptor
+    private sealed class Probes : Interceptor
     {
         public bool IsFrozen { get; set; }
 
@@ -143,8 +145,9 @@ public sealed class HedgingTests : IDisposable
             ClientInterceptorContext<TRequest, TResponse> context,
             AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
         {
-            var headers = IsFrozen ? new TaskCompletionSource<Metadata>().Task : Task.FromResult(Metadata.Empty);
-            return new(new TaskCompletionSource<TResponse>().Task, headers, static () => default, static () => [], static () => { });
+            var response = new TaskCompletionSource<TResponse>();
+            if (!IsFrozen) response.SetException(FakeNode.Refusal(StatusCode.NotFound, "KEY_NOT_FOUND", "No such key."));
+            return new(response.Task, Task.FromResult(Metadata.Empty), static () => default, static () => [], static () => { });
         }
     }
 
