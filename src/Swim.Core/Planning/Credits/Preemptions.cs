@@ -45,7 +45,9 @@ internal sealed class Preemptions(ReplicaCall call, SlotQueue queue, Demands dem
     {
         if (demands.SearchOf(line) is not { IsWide: true } search) return [];
         var lowest = search.Asked.Select(static offer => offer.Account.Load.Lowest).DefaultIfEmpty().Max();
-        return lowest > Priority.Critical && search.ExpectsNothing(call.Now) ? line.Lanes.Where(lane => lane.Precedence.Priority < lowest) : [];
+        return lowest > Priority.Critical && search.ExpectsNothing(call.Now)
+            ? line.Lanes.Where(lane => lane.Precedence.Priority < lowest)
+            : [];
     }
 
     private IEnumerable<SlotQueue.Entry> Ask(SlotQueue.Lane lane) =>
