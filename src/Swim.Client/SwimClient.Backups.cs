@@ -36,16 +36,29 @@ public sealed partial class SwimClient
         BackupRequest request, Stream destination, IProgress<double>? progress, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        using var stream = await _caller.OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).Backup(request, call), cancel)
-            .ConfigureAwait(false);
-        var counts = (0L, 0L);
-        while (await stream.NextAsync(cancel).ConfigureAwait(false))
+        var patience = new Patience(_options);
+        BackupResponse? last = null;
+        while (true)
         {
-            await destination.WriteAsync(stream.Current.Data.Memory, cancel).ConfigureAwait(false);
-            progress?.Report(stream.Current.Progress);
-            counts = (stream.Current.Workflows, stream.Current.LeftOut);
-        }
+            var began = _options.Clock.GetTimestamp();
+            try
+            {
+                using var stream = await _caller.OpenOnAnyAsync((to, call) => new Cluster.ClusterClient(to).Backup(request, call), cancel)
+                    .ConfigureAwait(false);
+                while (await stream.NextAsync(cancel).ConfigureAwait(false))
+                {
+                    last = stream.Current;
+                    await destination.WriteAsync(last.Data.Memory, cancel).ConfigureAwait(false);
+                    progress?.Report(last.Progress);
+                }
 
-        return counts;
+                return (last?.Workflows ?? 0, last?.LeftOut ?? 0);
+            }
+            catch (SwimException failure) when (last is null && failure.Code == "NOT_READY" && patience.Endures(failure, began))
+            {
+                // Nothing has been written yet, so the backup can start over. The next try goes to the next server, if there is one.
+                await patience.PauseAsync(failure, cancel).ConfigureAwait(false);
+            }
+        }
     }
 }

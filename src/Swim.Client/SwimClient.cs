@@ -15,6 +15,7 @@ namespace Swim.Client;
 /// </summary>
 public sealed partial class SwimClient : IDisposable
 {
+    private readonly SwimClientOptions _options;
     private readonly Caller _caller;
     private readonly Follower _follower;
 
@@ -33,7 +34,7 @@ public sealed partial class SwimClient : IDisposable
         options ??= new SwimClientOptions();
         var faults = string.Join(" ", options.Validate());
         if (faults.Length > 0) throw new ArgumentException(faults, nameof(options));
-        options = options with { Servers = [.. options.ServersInUse] };
+        _options = options = options with { Servers = [.. options.ServersInUse] };
         _caller = new Caller(options, loggers ?? NullLoggerFactory.Instance, surroundings.Nodes);
         _follower = new Follower(_caller, options);
         Json = new ClientJson(options.Json, _caller.Log) { OfOwnHandlers = surroundings.HandlerJson };

@@ -30,6 +30,28 @@ public sealed class ClientTests
     }
 
     [Fact]
+    public async Task A_backup_passes_over_a_node_that_is_not_ready()
+    {
+        await using var ready = await TestCluster.StartAsync(1);
+        // Its only seed belongs to another cluster, so it never joins.
+        await using var joining = new TestCluster
+        {
+            Configure = (_, options) => options with { Cluster = "other", Seeds = [new("127.0.0.1", ready[0].GrpcPort)] },
+        };
+        await joining.StartNodeAsync(0);
+        using var impatient = new SwimClient(new SwimClientOptions { Servers = [joining.Address(0)], FollowPatience = TimeSpan.Zero });
+        using var client = new SwimClient(new SwimClientOptions { Servers = [joining.Address(0), ready.Address(0)] });
+        using var file = new MemoryStream();
+
+        Assert.Equal("NOT_READY", (await Assert.ThrowsAsync<SwimException>(() => impatient.BackupAsync(file))).Code);
+        Assert.Equal(0, file.Length);
+
+        await client.BackupAsync(file);
+
+        Assert.NotEqual(0, file.Length);
+    }
+
+    [Fact]
     public async Task A_failed_workflow_throws_with_its_task_attempt_and_error()
     {
         await using var cluster = await TestCluster.StartAsync(1);
