@@ -22,6 +22,7 @@ public sealed class SharedCompilationTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Speed", "Long")]
     public async Task Bytes_warnings_and_refusals_are_those_of_a_full_reading(ulong seed)
     {
         await using var app = await TestApp.NodeAsync(static _ => { });

@@ -27,6 +27,7 @@ public sealed class LayersTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_use_of_a_later_folder_is_found() => Assert.Equal(
         ["src/Swim.Core/Primitives/Planted.cs uses src/Swim.Core/Ring/HashRing.cs"],
         Core.FaultsOf("Primitives/Planted.cs", "class Planted { Swim.Core.Ring.HashRing ring; }"));

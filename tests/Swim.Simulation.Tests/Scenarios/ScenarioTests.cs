@@ -66,6 +66,7 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_split_with_work_on_both_sides_heals_to_equal_state_and_one_result_for_each_task(ulong seed) => Holds("split", 8, seed);
 
     [Theory]

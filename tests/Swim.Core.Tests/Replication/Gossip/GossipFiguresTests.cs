@@ -30,6 +30,7 @@ public class GossipFiguresTests
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
+    [Trait("Speed", "Long")]
     public void A_rumour_reaches_all_of_25_nodes_over_links_of_100_ms_in_505_ms(int seed)
     {
         var cluster = GossipRuns.FarApart((ulong)seed);
