@@ -153,8 +153,9 @@ internal sealed class PeerStream : IAsyncDisposable
         }
         finally
         {
-            window.Close();
+            // Closing the window lets the sender open the next stream, so the end of this one is reported first.
             if (wasOpen && !_stop.IsCancellationRequested && !over.IsCancellationRequested) _onClosed();
+            window.Close();
         }
     }
 }
