@@ -51,10 +51,11 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     /// <summary>Completes a schedule that is set at run time.</summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
-    public void Apply(CreateScheduleRequest request, HandlerLookup handlers, IServiceProvider? scope)
+    public void Apply(
+        CreateScheduleRequest request, HandlerLookup handlers, IServiceProvider? scope, IReadOnlyDictionary<string, string>? headers = null)
     {
         var schedule = new EnqueuedJob { Name = request.Name, Namespace = NameOf(request.Namespace), IsSchedule = true };
-        request.Headers.Add(HeadersOf(schedule, HeaderRules.None, scope));
+        request.Headers.Add(HeadersOf(schedule, headers ?? HeaderRules.None, scope));
         AddFailureHandler(request, handlers);
     }
 

@@ -10,9 +10,10 @@ public static class LanguageLevel
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
     /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups;
     /// 4 adds fields to messages, the terms of jobs, schedules without ticks, colons in their names, the mark of an approval, and
-    /// workflow methods.
+    /// workflow methods;
+    /// 5 adds the features of release 0.6 that a node of release 0.5 would misread.
     /// </summary>
-    public const int Spoken = 4;
+    public const int Spoken = 5;
 
     /// <summary>The level of the fields that answer failures.</summary>
     internal const int OfFailures = 3;
@@ -34,6 +35,9 @@ public static class LanguageLevel
 
     /// <summary>From this level on, a node runs workflow methods.</summary>
     internal const int OfMethods = 4;
+
+    /// <summary>From this level on, a node understands the options of jobs and schedules that release 0.6 has added.</summary>
+    internal const int OfJobControl = 5;
 
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
     internal const int Trial = Spoken + 1;
