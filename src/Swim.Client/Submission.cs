@@ -107,7 +107,8 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     [GeneratedRegex("[0-9a-f]{32}")]
     private static partial Regex WorkflowId();
 
-    private async Task<Workflow?> HeadOfAsync(SwimClient client, string id, CancellationToken cancel)
+    /// <summary>Reads a workflow in the request's namespace with only its first task. Returns null if it was deleted.</summary>
+    public async Task<Workflow?> HeadOfAsync(SwimClient client, string id, CancellationToken cancel)
     {
         var request = new GetWorkflowRequest { Namespace = Request.Namespace, WorkflowId = id, PageSize = 1 };
         try

@@ -38,6 +38,10 @@ internal static partial class OutboxLog
     [LoggerMessage(2039, LogLevel.Warning, "This cluster adopts {Count} abandoned row(s) of {Context}, whose node {Node} is no member")]
     public static partial void Adopted(ILogger log, int count, string context, string node);
 
+    [LoggerMessage(2065, LogLevel.Warning, "{Name} will not run, because its key '{Key}' still belongs to the cancelled job {Holder}. "
+        + "To reuse a key, set IfKeyExists to Replace or SkipWhileOpen")]
+    public static partial void KeyOfCancelledJob(ILogger log, string name, string key, string holder);
+
     [LoggerMessage(2060, LogLevel.Warning, "{Problem}")]
     public static partial void Abandoned(ILogger log, string problem);
 

@@ -46,12 +46,13 @@ internal sealed class BulkCommand(WorkflowFilter filter)
             throw new BadInputException("The list has changed, so nothing was done. List it again without --confirm.");
         if (!run.IsJson) ListText.Write(run.Terminal.Out, list, hasWholeIds: true);
         var acts = given is not null || parsed.GetValue(_yes);
-        var errors = acts ? await ActAsync(run.Client, list, action, parsed.GetValue(_reason) ?? "", cancel).ConfigureAwait(false) : [];
-        if (run.IsJson) WriteJson(run.Terminal.Out, list, code, acts, errors);
-        else if (acts) WriteResult(run.Terminal.Out, action, list.Count, errors);
+        var outcome = new Outcome();
+        if (acts) await ActAsync(run.Client, list, action, parsed.GetValue(_reason) ?? "", outcome, cancel).ConfigureAwait(false);
+        if (run.IsJson) WriteJson(run.Terminal.Out, list, code, acts, outcome);
+        else if (acts) WriteResult(run.Terminal.Out, action, list.Count, outcome);
         else await run.Terminal.Out.WriteLineAsync($"Nothing was done. To {action} these {list.Count}, add --confirm {code}")
             .ConfigureAwait(false);
-        return errors.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
+        return outcome.Errors.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 
     private static async Task<List<WorkflowSummary>> FindAsync(
@@ -83,50 +84,66 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     private static string CodeOf(string action, List<WorkflowSummary> list) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(action + string.Concat(list.Select(one => one.WorkflowId)))), 0, 4);
 
-    private static async Task<SortedDictionary<string, string>> ActAsync(
-        SwimClient client, List<WorkflowSummary> list, string action, string reason, CancellationToken cancel)
+    private static System.Threading.Tasks.Task ActAsync(
+        SwimClient client, List<WorkflowSummary> list, string action, string reason, Outcome outcome, CancellationToken cancel)
     {
-        var errors = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        await Parallel.ForEachAsync(
-            list, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel }, async (one, stop) =>
+        var groups = action == "retry" ? BulkOrder.RetryGroups(list, static one => one.WorkflowId) : list.Chunk(1);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel };
+        return Parallel.ForEachAsync(groups, options, async (group, stop) =>
         {
-            try
+            foreach (var one in group)
             {
-                await CallAsync(client, action, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = reason }, stop)
-                    .ConfigureAwait(false);
+                try
+                {
+                    await CallAsync(client, action, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = reason }, stop)
+                        .ConfigureAwait(false);
+                }
+                catch (SwimException failure)
+                {
+                    var lines = failure.Code == SwimErrorCodes.Outdated ? outcome.Skipped : outcome.Errors;
+                    lock (lines) lines[one.WorkflowId] = $"{failure.Code}: {failure.Message}";
+                }
             }
-            catch (SwimException failure)
-            {
-                lock (errors) errors[one.WorkflowId] = $"{failure.Code}: {failure.Message}";
-            }
-        }).ConfigureAwait(false);
-        return errors;
+        });
     }
 
     private static System.Threading.Tasks.Task CallAsync(
         SwimClient client, string action, PauseWorkflowRequest one, CancellationToken stop) =>
         action switch
         {
-            "retry" => client.RetryAsync(new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason }, stop),
+            "retry" => client.RetryAsync(
+                new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason, Bulk = true }, stop),
             "cancel" => client.CancelAsync(one.WorkflowId, one.Namespace, stop),
             "pause" => client.PauseAsync(one, stop),
             "resume" => client.ResumeAsync(one, stop),
             _ => client.DeleteAsync(new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId }, stop),
         };
 
-    private static void WriteResult(TextWriter writer, string action, int count, SortedDictionary<string, string> errors)
+    private static void WriteResult(TextWriter writer, string action, int count, Outcome outcome)
     {
-        foreach (var (id, error) in errors) writer.WriteLine(Printable.Line($"{id}  {error}"));
-        writer.WriteLine($"{action}: {count - errors.Count} done, {errors.Count} failed");
+        var (failed, skipped) = (outcome.Errors.Count, outcome.Skipped.Count);
+        foreach (var (id, error) in outcome.Skipped.Concat(outcome.Errors)) writer.WriteLine(Printable.Line($"{id}  {error}"));
+        writer.WriteLine($"{action}: {count - failed - skipped} done, {failed} failed{(skipped > 0 ? $", {skipped} skipped" : "")}");
     }
 
-    private static void WriteJson(
-        TextWriter writer, List<WorkflowSummary> list, string code, bool acted, SortedDictionary<string, string> errors) =>
+    private static void WriteJson(TextWriter writer, List<WorkflowSummary> list, string code, bool acted, Outcome outcome) =>
         writer.WriteLine(new JsonObject
         {
             ["workflow_ids"] = new JsonArray([.. list.Select(static one => (JsonNode)one.WorkflowId)]),
             ["confirm"] = code,
             ["acted"] = acted,
-            ["errors"] = new JsonObject(errors.Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value))),
+            ["errors"] = JsonOf(outcome.Errors),
+            ["skipped"] = JsonOf(outcome.Skipped),
         }.ToJsonString());
+
+    private static JsonObject JsonOf(SortedDictionary<string, string> lines) =>
+        new(lines.Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
+
+    /// <summary>The workflows on which the action had no effect, by ID, each with the reason.</summary>
+    private sealed class Outcome
+    {
+        public SortedDictionary<string, string> Errors { get; } = new(StringComparer.Ordinal);
+
+        public SortedDictionary<string, string> Skipped { get; } = new(StringComparer.Ordinal);
+    }
 }

@@ -1,6 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
+using Swim.Client.Keys;
 using Swim.V1;
 
 namespace Swim.Client.Enqueueing;
@@ -15,14 +18,21 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private readonly List<EnqueueCallback> _callbacks = [.. root?.GetServices<EnqueueCallback>() ?? []];
     private readonly FailureHandler? _failureHandler = root?.GetService<FailureHandler>();
     private readonly AsyncLocal<CurrentAttempt?> _attempt = new();
+    private readonly ContinuationKeys _continuationKeys = new(root?.GetService<ILogger<SwimClient>>() ?? NullLogger<SwimClient>.Instance);
 
     public static EnqueueHooks None { get; } = new(null);
 
     private TaskContext? Attempt => _attempt.Value?.Context;
 
     /// <summary>Makes this the attempt that the caller's code enqueues for, until the result is disposed.</summary>
-    public IDisposable? Enter(TaskContext attempt) =>
-        _callbacks.Count > 0 || _failureHandler is not null || attempt.Headers.Count > 0 ? _attempt.Value = new(attempt) : null;
+    public IDisposable Enter(TaskContext attempt) => _attempt.Value = new(attempt);
+
+    /// <summary>Notes that the program cancels a key, directly or through the outbox.</summary>
+    public void OnCancelled(string key)
+    {
+        _attempt.Value?.AddCancelledKey(key);
+        _continuationKeys.OnCancelled(key);
+    }
 
     /// <summary>Completes the request of a job or flow. <paramref name="scope"/> is that of the caller, if it has one.</summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
@@ -45,6 +55,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         }
 
         request.FailureHandler = FailureHandlerFor(submission.Name, handlers);
+        if (OlderNodes.HasKeyRule(request)) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
+        if (request is { After.Length: > 0, IdempotencyKey.Length: > 0 }) _continuationKeys.OnEnqueued(request.IdempotencyKey);
         OlderNodes.Guard(request);
         return submission;
     }
@@ -101,15 +113,5 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
             // Dispose would throw for a service that is only IAsyncDisposable.
             own.DisposeAsync().AsTask().GetAwaiter().GetResult();
         }
-    }
-
-    /// <summary>Lets go of an attempt at its end, because work that a handler has started may keep its execution context.</summary>
-    private sealed class CurrentAttempt(TaskContext context) : IDisposable
-    {
-        private volatile TaskContext? _context = context;
-
-        public TaskContext? Context => _context;
-
-        public void Dispose() => _context = null;
     }
 }

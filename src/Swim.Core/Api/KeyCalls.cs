@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
@@ -13,7 +14,8 @@ namespace Swim.Core.Api;
 /// callers see each other. Design: docs/internals/jobs.md.
 /// </summary>
 internal sealed class KeyCalls(
-    ReplicaCall call, CellStore store, RunWriter writes, KeyKeeper keeper, Duties duties, SubmitWaits waits, WriterCap cap)
+    ReplicaCall call, CellStore store, RunWriter writes, KeyKeeper keeper, Duties duties, SubmitWaits waits, WriterCap cap,
+    KeyHistory history)
 {
     /// <summary>The code of the refusal that offers a caller another call ID.</summary>
     public const string OutOfOrder = "CALL_OUT_OF_ORDER";
@@ -26,7 +28,22 @@ internal sealed class KeyCalls(
 
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
 
+    private readonly LateReplacements _late = new(call, store, history);
+
     private long NowUs => call.Now.WallMs * CallId.UsPerMs;
+
+    // The node's time follows a step back only slowly, whereas callers on the same machine see it at once.
+    private long MachineUs => NowUs - (call.Now.SetBackMs * CallId.UsPerMs);
+
+    /// <summary>Returns a submission with a reusable key as it is to be stored, or with the ID under which it has been stored.</summary>
+    public SubmitCommand Resolve(SubmitCommand submit)
+    {
+        var stored = store.Find(submit.Bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
+        if (submit.Terms!.Policy == KeyPolicy.Replace && stored is { } id && store.Find(id) is not { IsComplete: false })
+            return submit with { Id = id };
+        if (ChainStartOf(submit) is { } start) submit = submit with { Terms = submit.Terms with { ChainStart = start } };
+        return _late.WithNewestArguments(submit);
+    }
 
     /// <summary>
     /// Looks at a new submission with a reusable key. Returns false if it is to be stored. Otherwise it is refused with
@@ -34,13 +51,14 @@ internal sealed class KeyCalls(
     /// </summary>
     public bool TryAnswer(Origin asker, SubmitCommand submit, out Refused? refusal)
     {
-        var (terms, place) = (submit.Terms!, WorkflowId.PlaceOf(submit.Namespace, submit.Key));
+        var (terms, place) = (submit.Terms!, submit.KeyPlace);
         var jobs = KeyedJobs.OpenOf(store.Find(submit.Bucket), submit.Namespace, place);
-        refusal = WhyNotServe(submit) ?? WhyNotInOrder(terms.Call, submit.IsNewCall, jobs, MarkOf(place)) ?? WhyTaken(submit, jobs);
+        refusal = WhyNotServe(submit) ?? WhyNotInOrder(terms.Call, submit.IsNewCall, jobs, submit.Namespace, place)
+            ?? WhyTaken(submit, jobs);
         if (refusal is not null) return true;
         // A call that a cancel has overtaken is stored, and ends at once. So it is in the history, and has no part in the holder.
-        if (terms.Call < MarkOf(place)?.Call || HolderOf(terms.Policy, jobs) is not { } holder) return false;
-        keeper.NoteCall(holder, terms.Call);
+        if (terms.Requested < MarkOf(place)?.Call || HolderOf(terms.Policy, jobs) is not { } holder) return false;
+        keeper.NoteCall(holder, terms.Requested);
         waits.Add(waits.For(asker, holder, submit.Ack) with { Existing = true });
         return true;
     }
@@ -48,7 +66,13 @@ internal sealed class KeyCalls(
     /// <summary>The submission has been stored.</summary>
     public void OnStored(SubmitCommand submit)
     {
-        if (submit.Terms?.IsReusable == true && store.Find(submit.Id) is { Definition: not null } cells) keeper.OnStored(cells);
+        if (submit.Terms is not { IsReusable: true } terms || store.Find(submit.Id) is not { Definition: { } definition } cells) return;
+        if (_late.FindWithdrawnSuccessor(submit) is { } successor) writes.WriteStop(cells, StopCause.Superseded, successor);
+        keeper.OnStored(cells);
+
+        // The last round of a cancelled chain must not outrank a call that was made after the cancellation.
+        if (terms.Policy != KeyPolicy.Replace || (terms.ChainStart != default && cells.Cause == StopCause.Cancelled)) return;
+        history.Write(KeyRecord.OfReplacement(submit.Namespace, cells.KeyPlace), terms.Call, definition.Retention ?? TimeSpan.Zero);
     }
 
     /// <summary>
@@ -59,7 +83,7 @@ internal sealed class KeyCalls(
     {
         if (submit.Terms is not { IsReusable: false } terms || terms.Call == default) return submit.Terms;
         var latestUs = Math.Max(terms.Call.UnixUs, MarkOf(submit.Id.Place)?.Call.UnixUs ?? 0);
-        if (!submit.IsNewCall && latestUs <= NowUs + ImplausibleUs && NeededLevel.WhyNot(call, JobTerms.Level) is null) return terms;
+        if (!submit.IsNewCall && latestUs <= MachineUs + ImplausibleUs && NeededLevel.WhyNot(call, JobTerms.Level) is null) return terms;
         return terms.NeedsLevel ? terms with { Call = default } : null;
     }
 
@@ -67,10 +91,12 @@ internal sealed class KeyCalls(
     {
         var jobs = KeyedJobs.OpenOf(store.Find(cancel.Bucket), cancel.Namespace, cancel.Place);
         var mark = MarkOf(cancel.Place);
-        if ((WhyNotServe(cancel) ?? WhyNotInOrder(cancel.Call, cancel.IsNewCall, jobs, mark)) is { } refusal) return refusal;
+        if ((WhyNotServe(cancel) ?? WhyNotInOrder(cancel.Call, cancel.IsNewCall, jobs, cancel.Namespace, cancel.Place)) is { } refusal)
+            return refusal;
         // A cancel that ends work also frees memory, so only one that finds nothing can be too much.
         if (mark is null && jobs.Count == 0 && writes.Memory.WhyNotTake(cancel.Bucket, HeldMemory.OfTombstone) is { } full) return full;
         if (mark is null || mark.Call < cancel.Call) WriteMark(cancel);
+        history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
         var cancelled = keeper.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
         var done =
             new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
@@ -83,6 +109,22 @@ internal sealed class KeyCalls(
             && (policy == KeyPolicy.SkipWhileOpen || (policy == KeyPolicy.SkipUntilStarted && !job.HasStarted)));
 
     private static long LatestUsOf(WorkflowCells job) => Math.Max(job.LatestCall.UnixUs, KeyedJobs.UnixUsOf(job.AskedWithoutCall));
+
+    // A job that enqueues itself passes on the call that started it, so one cancellation stops all later rounds, however late it arrives.
+    private CallId? ChainStartOf(SubmitCommand submit)
+    {
+        if (submit.EnqueuedBy is not { } id || store.Find(id)?.Root is not { Submission: { } submission } origin) return null;
+        if (origin.KeyPlace != submit.KeyPlace || submission.Namespace != submit.Namespace) return null;
+
+        // Once a retried job is stopped, its latest phase has the time of the stop instead of that of the retry.
+        if (origin is { Generation: > 0, Phase: not WorkflowPhase.Active }) return CallId.Max(origin.LatestRequest, CallAt(origin.Created));
+        var start = CallId.Max(origin.LatestRequest, CallAt(origin.AskedWithoutCall));
+
+        // A timestamp is coarser than a call ID. A cancellation that has spared the job must spare its next round too.
+        return MarkOf(origin.KeyPlace) is { } mark && !origin.IsCancelledBy(mark) ? CallId.Max(start, mark.Call) : start;
+
+        static CallId CallAt(HlcTimestamp stamp) => new(KeyedJobs.UnixUsOf(stamp), 0);
+    }
 
     private Refused? WhyTaken(SubmitCommand submit, List<WorkflowCells> jobs)
     {
@@ -102,18 +144,20 @@ internal sealed class KeyCalls(
         return cap.IsBarred(command.Bucket) ? cap.Refusal : NeededLevel.WhyNotStore(call, store, command);
     }
 
-    private Refused? WhyNotInOrder(CallId id, bool isNew, List<WorkflowCells> jobs, CancelMark? mark)
+    private Refused? WhyNotInOrder(CallId id, bool isNew, List<WorkflowCells> jobs, string @namespace, ulong place)
     {
-        if (id == mark?.Call) return null;
-        var latestUs = jobs.Select(LatestUsOf).Append(mark?.Call.UnixUs ?? 0).Max();
+        var (mark, replacement) = (MarkOf(place), history.Read(KeyRecord.OfReplacement(@namespace, place)));
+        if (id == mark?.Call || id == replacement?.Call) return null;
+        var latestUs = jobs.Select(LatestUsOf).Append(mark?.Call.UnixUs ?? 0).Append(replacement?.Call.UnixUs ?? 0).Max();
         var aheadUs = id.UnixUs - Math.Max(NowUs + AheadUsMax, latestUs + CallId.UsPerMs);
         var isBehind = id.UnixUs <= latestUs && !jobs.Exists(job => job.LatestCall == id);
-        var wasClockSetBack = latestUs > NowUs + ImplausibleUs && id.UnixUs <= NowUs + AheadUsMax;
+        var toleranceUs = call.Now.SetBackMs > 0 ? AheadUsMax : ImplausibleUs;
+        var wasClockSetBack = latestUs > MachineUs + toleranceUs && id.UnixUs <= MachineUs + AheadUsMax;
         if ((isNew && (aheadUs > 0 || isBehind)) || wasClockSetBack)
         {
             return new Refused(RefusalReason.FailedPrecondition, OutOfOrder,
                 "The time in call_id does not fit the earlier calls with this key. Repeat the call with the call_id of this error.")
-            { Call = id with { UnixUs = Math.Max(NowUs, latestUs + 1) } };
+            { Call = id with { UnixUs = Math.Max(MachineUs, latestUs + 1) } };
         }
 
         if (aheadUs <= 0) return null;

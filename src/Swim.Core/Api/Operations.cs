@@ -8,14 +8,13 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
 /// <summary>Carries out what somebody does to a workflow by hand, in one record. Design: docs/internals/execution.md.</summary>
-internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCells cells)
+internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory keys, WorkflowCells cells)
 {
     public static readonly Operated Done = new(AckLevel.None, [], 0);
 
@@ -42,8 +41,8 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
 
     private Reply Retry(RetryCommand command)
     {
-        if (_root is { IsOpen: false, IsReplaced: false } && _root.OthersOfKey() is [.., var other])
-            return Refuse("KEY_TAKEN", $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
+        var relations = new RetryRelations(keys, _root);
+        if (relations.WhyNot(command) is { } conflict) return conflict;
         var choice = cells.Method is null ? new RetryChoice(cells, command) : MethodRetry.ChoiceOf(cells);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
         if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.WhyNot(cells, command) is { } unfit) return unfit;
@@ -55,7 +54,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
             .Concat(undos.Select(effect => $"{_root.PathOf(effect)}/undo"));
         var done = new Operated(default, [.. paths.Take(Operated.NamedMax)], tasks.Count + steps.Count + undos.Count)
         {
-            Warning = WarningOf(choice),
+            Warning = string.Join(' ', relations.Warnings(command).Append(WarningOf(choice))).TrimEnd(),
         };
         if (command.IsDryRun) return done;
         Note(command, HistoryKind.Retried, done.Count);

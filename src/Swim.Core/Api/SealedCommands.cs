@@ -5,7 +5,7 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Api;
 
 /// <summary>Lets a command about a sealed workflow, or about its key, wait until that is in memory.</summary>
-internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
+internal sealed class SealedCommands(ReplicaCall call, PackLoads loads, KeyHistory keys)
 {
     private const string Code = "HISTORY_UNREADABLE";
 
@@ -21,14 +21,18 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
         "The workflow has ended and cannot be read from this node's history files, and no other node stores it. Its key stays taken "
         + "until it expires. To give it up now, stop the node and run 'swim log drop-unreadable'.");
 
-    public bool MustWait(BucketCommand command) => MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command));
+    // Set only while a command is served although the history of its key is unreadable.
+    private BucketCommand? _withoutKeyHistory;
+
+    public bool MustWait(BucketCommand command) =>
+        LacksWorkflow(command) || (!ReferenceEquals(command, _withoutKeyHistory) && LacksKeyHistory(command));
 
     /// <summary>Gives a refusal, or null: then <paramref name="serve"/> is called later, and its reply is sent.</summary>
     public Refused? Wait(Origin asker, BucketCommand command, Func<Reply?> serve)
     {
         var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
-        ulong[] places = ParentPlaceOf(command) is { } parent ? [PlaceOf(command)!.Value, parent] : [PlaceOf(command)!.Value];
-        if (loads.TryLoad(places, bytes, isRead => asker.Answer(call, WhyNot(command, isRead) ?? serve()))) return null;
+        var places = new[] { PlaceOf(command), ParentPlaceOf(command) }.OfType<ulong>().Concat(keys.PlacesFor(command));
+        if (loads.TryLoad(places, bytes, isRead => asker.Answer(call, Resume(command, isRead, serve)))) return null;
         // The asker tries the next owner only after Unavailable.
         return call.Placement.ActingOwners(command.Bucket).Length > 1 ? Busy with { Reason = RefusalReason.Unavailable } : Busy;
     }
@@ -43,6 +47,28 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
     private static ulong? ParentPlaceOf(BucketCommand command) => (command as SubmitCommand)?.Terms?.After?.Place;
 
     private bool MustLoad(ulong? place) => place is { } known && loads.MustLoad(known);
+
+    private bool LacksWorkflow(BucketCommand command) => MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command));
+
+    private bool LacksKeyHistory(BucketCommand command)
+    {
+        foreach (var place in keys.PlacesFor(command))
+        {
+            if (loads.MustLoad(place)) return true;
+        }
+
+        return false;
+    }
+
+    // A damaged history file must not block a key. Only a bulk retry fails instead, because it could restore an old value.
+    private Reply? Resume(BucketCommand command, bool isRead, Func<Reply?> serve)
+    {
+        var canServe = isRead || (command is not RetryCommand { IsBulk: true } && !LacksWorkflow(command) && LacksKeyHistory(command));
+        _withoutKeyHistory = isRead ? null : command;
+        var reply = WhyNot(command, canServe) ?? serve();
+        _withoutKeyHistory = null;
+        return reply;
+    }
 
     private Refused? WhyNot(BucketCommand command, bool isRead)
     {

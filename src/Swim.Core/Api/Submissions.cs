@@ -26,10 +26,11 @@ internal sealed class Submissions(
 
     public required KeyCalls Keys { get; init; }
 
-    public Reply? Serve(Origin asker, SubmitCommand submit, bool isAdmitted = false)
+    public Reply? Serve(Origin asker, SubmitCommand received, bool isAdmitted = false)
     {
+        var isReusable = received.Terms?.IsReusable == true;
+        var submit = isReusable ? Keys.Resolve(received) : received;
         // A repeated call finds what it has stored, and changes nothing.
-        var isReusable = submit.Terms?.IsReusable == true;
         if (isReusable && HolderOf(submit) is null && Keys.TryAnswer(asker, submit, out var unserved)) return unserved;
         var isPlain = submit.Key.Length > 0 && !isReusable;
         if (WhyNot(submit) is { } refusal) return refusal;
@@ -37,7 +38,7 @@ internal sealed class Submissions(
         var isKnown = store.Find(submit.Id)?.IsComplete == true;
         if (!isKnown && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))
         {
-            AskToAdmit(asker, submit);
+            AskToAdmit(asker, submit, received);
             return null;
         }
 
@@ -59,10 +60,10 @@ internal sealed class Submissions(
         Holder = holder,
     };
 
-    private void AskToAdmit(Origin asker, SubmitCommand submit)
+    private void AskToAdmit(Origin asker, SubmitCommand submit, SubmitCommand received)
     {
         var admit = new AdmitCommand(submit.Namespace, submit.Id, store.Read(submit.Definition)?.Tasks.Count ?? 0);
-        relay.AskForPart(admit, reply => asker.Answer(call, reply as Refused ?? ServeAdmitted(asker, submit)));
+        relay.AskForPart(admit, reply => asker.Answer(call, reply as Refused ?? ServeAdmitted(asker, received)));
     }
 
     private Reply? ServeAdmitted(Origin asker, SubmitCommand submit)

@@ -11,7 +11,8 @@ namespace Swim.Core.Api;
 
 /// <summary>Serves the commands that change a workflow which is there. A null reply follows once the change is durable.</summary>
 internal sealed class WorkflowChanges(
-    ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans, Duties duties, FirmChanges firm)
+    ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans, Duties duties, FirmChanges firm,
+    KeyHistory keys)
 {
     public Reply? Cancel(Origin asker, CancelCommand cancel)
     {
@@ -46,8 +47,9 @@ internal sealed class WorkflowChanges(
     {
         if (command is DeleteCommand && finder.FindTombstone(command.Id) is not null) return AwaitDeletion(asker, command);
         if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
-        // Another owner may not have seen yet that the task has started.
-        if (command is RescheduleCommand && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
+        // Another owner may not have seen yet that the task has started, or that the job was replaced.
+        var needsPlanner = command is RescheduleCommand || (command is RetryCommand { IsBulk: true } && cells.HasReusableKey);
+        if (needsPlanner && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
         var run = command switch
         {
             // A run that has lost its key gets no term, so nothing of it could ever be confirmed.
@@ -56,7 +58,8 @@ internal sealed class WorkflowChanges(
             ForceCancelCommand when cells.Method is not null => cells,
             _ => null,
         };
-        var reply = WhyNotChange(cells) ?? firm.WhyNot(run, isForced: command is ForceCancelCommand) ?? new Operations(call, writes, cells).Carry(command);
+        var reply = WhyNotChange(cells) ?? firm.WhyNot(run, isForced: command is ForceCancelCommand)
+            ?? new Operations(call, writes, keys, cells).Carry(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
         if (command is DeleteCommand) return AwaitDeletion(asker, command);
         var wait = waits.For(asker, cells.Root!) with { Done = reply };

@@ -38,7 +38,7 @@ internal sealed class RestoredHistory(CellStore store, IDisk disk, long batchByt
         var (content, packs) = (new FileContent(), new List<(Bucket Bucket, PackOutline Outline)>());
         foreach (var bucket in _changed.Select(number => store.Find(number)!))
         {
-            var families = Family.Of(bucket, cells => MaySeal(cells, bucket), static tombstone => !CancelMark.IsIn(tombstone));
+            var families = Family.Of(bucket, cells => MaySeal(cells, bucket), static cell => !CancelMark.StaysInMemory(cell));
             foreach (var family in families.Values)
             {
                 store.Budget.Renew();

@@ -40,6 +40,15 @@ internal sealed record JobTerms
     /// <summary>The call that has stored it. A plain key has one only if the call came from an outbox.</summary>
     public CallId Call { get; init; }
 
+    /// <summary>
+    /// For a job that a job with the same key has enqueued, the call that started this chain of jobs. It is zero otherwise. Only the
+    /// planner sets it.
+    /// </summary>
+    public CallId ChainStart { get; init; }
+
+    /// <summary>The call that a cancellation by key must follow to stop the job.</summary>
+    public CallId Requested => ChainStart == default ? Call : ChainStart;
+
     /// <summary>A JSON object of texts in UTF-8, which the core passes on unread. It is empty if there are no headers.</summary>
     public ReadOnlyMemory<byte> Headers { get; init; }
 
@@ -69,20 +78,22 @@ internal sealed record JobTerms
             After = reader.ReadId().OrNull(),
             EvenIfFailed = reader.ReadBoolean(),
             FailureHandler = reader.ReadText(ToolBytesMax),
+            ChainStart = fields > Fields ? CallId.Read(ref reader) : default,
         };
-        for (var later = Fields; later < fields; later++) Malformed.Skip(ref reader);
+        for (var later = Fields + 1; later < fields; later++) Malformed.Skip(ref reader);
         return terms;
     }
 
     public static void Write(ref MessagePackWriter writer, JobTerms terms)
     {
-        writer.WriteArrayHeader(Fields);
+        writer.WriteArrayHeader(terms.ChainStart == default ? Fields : Fields + 1);
         writer.Write((byte)terms.Policy);
         terms.Call.Write(ref writer);
         writer.Write(terms.Headers.Span);
         writer.WriteId(terms.After ?? default);
         writer.Write(terms.EvenIfFailed);
         writer.Write(terms.FailureHandler);
+        if (terms.ChainStart != default) terms.ChainStart.Write(ref writer);
     }
 
     /// <summary>

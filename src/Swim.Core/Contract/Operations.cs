@@ -35,6 +35,9 @@ public sealed record RetryCommand(string Namespace, WorkflowId Id, string Task =
     /// <summary>Only say which tasks it would be.</summary>
     public bool IsDryRun { get; init; }
 
+    /// <summary>True if a filter has selected the workflow. Such a retry leaves out work that is outdated.</summary>
+    internal bool IsBulk { get; init; }
+
     internal override int ClusterLevel => IsDryRun ? 0 : TaskFlow.Level;
 }
 

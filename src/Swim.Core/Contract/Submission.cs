@@ -37,6 +37,11 @@ public sealed record SubmitCommand(
     /// <summary>Other names under which an open workflow with the same reusable key counts as the same work.</summary>
     internal IReadOnlyList<string> Aliases { get; init; } = [];
 
+    /// <summary>The workflow whose handler makes this call, or null.</summary>
+    internal WorkflowId? EnqueuedBy { get; init; }
+
+    internal ulong KeyPlace => WorkflowId.PlaceOf(Namespace, Key);
+
     /// <summary>Bytes of <see cref="Trace"/>.</summary>
     public const int TraceBytesMax = 1_024;
 
@@ -98,7 +103,12 @@ public sealed record SubmitCommand(
             JobTerms.Level,
             static submit => submit.Aliases.Count > 0,
             static (ref to, submit) => to.WriteTexts(submit.Aliases),
-            static (ref from, submit) => submit with { Aliases = from.ReadTexts() });
+            static (ref from, submit) => submit with { Aliases = from.ReadTexts() })
+        .Then(
+            LanguageLevel.OfJobControl,
+            static submit => submit.EnqueuedBy is not null,
+            static (ref to, submit) => to.WriteId(submit.EnqueuedBy ?? default),
+            static (ref from, submit) => submit with { EnqueuedBy = from.ReadId().OrNull() });
 }
 
 /// <summary>A submission was stored, or was known.</summary>

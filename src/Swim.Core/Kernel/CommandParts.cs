@@ -35,14 +35,15 @@ internal sealed class CommandParts
         Explainer = new Explainer(call, store, writes.Memory, parts.Planner, parts.Duties, parts.Agreement);
         Methods = new MethodWatch(call, store, parts.Runs, parts.Agreement);
         var firm = new FirmChanges(call, writes, parts.Duties, parts.Agreement);
-        Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties, firm);
-        Keys = new KeyCalls(call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap);
+        var keyHistory = new KeyHistory(call, store, writes);
+        Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties, firm, keyHistory);
+        Keys = new KeyCalls(call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap, keyHistory);
         Accounts = new NamespaceAccounts(call, store);
         System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, _relay.AskForPart);
         ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _writesAwaited, _relay);
         Backups = new BackupServer(call, store, replicator);
-        var history = new SealedCommands(call, replicator.Loads);
+        var history = new SealedCommands(call, replicator.Loads, keyHistory);
         Submissions = new Submissions(call, store, writes, Finder, _writesAwaited, _relay)
         {
             Cap = replicator.Cap,

@@ -44,7 +44,7 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
     /// <summary>Notes that the workflow also stands for that call, so that cancels before the call spare it.</summary>
     public void NoteCall(WorkflowCells cells, CallId call)
     {
-        if (call <= cells.LatestCall) return;
+        if (call <= cells.LatestRequest) return;
         writes.Write(new CellKey(cells.Id, CellKind.SkippedCall, default), CellPayloads.Write(call.Write));
     }
 
@@ -73,6 +73,8 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
     // A plain workflow gives way only to what was stored after it, because a plain call ignores the other rules.
     private static bool Supersedes(WorkflowCells later, WorkflowCells job, WorkflowCells? newcomer)
     {
+        // Two sides of a partition have stored the same call. The rule for rivals cancels one, and this must not cancel the other.
+        if (later.Id.Place == job.Id.Place) return false;
         if (!later.HasReusableKey || (!job.HasReusableKey && later.Created < job.Created)) return false;
         if (later.Definition!.Name != job.Definition!.Name && later != newcomer && job != newcomer) return false;
         return job.HasStarted ? job.AwaitsRetry && later.Submission!.Terms?.Policy == KeyPolicy.Replace : !later.HasStarted;
@@ -87,7 +89,7 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
         {
             var job = jobs[at];
             if (jobs.Skip(at + 1).LastOrDefault(later => Supersedes(later, job, newcomer)) is not { } successor) continue;
-            NoteCall(successor, job.LatestCall);
+            NoteCall(successor, job.LatestRequest);
             Stop(job, StopCause.Superseded, successor.Id);
         }
     }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Client.Keys;
 using Swim.EntityFrameworkCore.Ownership;
@@ -16,7 +17,7 @@ internal sealed record RowAnswer(AckLevel? Acked, string WhyKept)
 }
 
 /// <summary>Makes the calls that rows stand for. Those with one key are made in the order of their call IDs.</summary>
-internal sealed class RowCalls(SwimClient client, CancellationToken cancel)
+internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken cancel)
 {
     private static readonly RowAnswer Damaged = new(null, "Its request is damaged.");
 
@@ -24,27 +25,30 @@ internal sealed class RowCalls(SwimClient client, CancellationToken cancel)
 
     // Once no node has answered, the remaining rows would meet the same failure, each after its own pauses.
     private volatile SwimException? _givenUp;
+    private bool _hasLookupFailed;
 
     public async Task<Dictionary<SwimOutboxRow, RowAnswer>> SendAsync(List<SwimOutboxRow> rows)
     {
         var answers = rows.ToDictionary(static row => row, static _ => Damaged);
         var calls = rows.Select(CallOf).OfType<RowCall>().ToList();
         var requests = calls.ConvertAll(static call => call.Submission.Request);
-        foreach (var positions in KeyOrder.RoundsOf(requests, NeedsOrder, static request => request.CallId))
+        var rounds = KeyOrder.RoundsOf(requests, NeedsOrder, static request => request.CallId);
+
+        // A cancellation is also sent first, so that the earlier jobs of its batch don't start. Sending it twice changes nothing.
+        await CancelAllAsync([.. rounds.Skip(1).SelectMany(static round => round).Select(at => calls[at]).Where(IsCancel)])
+            .ConfigureAwait(false);
+        foreach (var positions in rounds)
         {
-            var round = positions.Select(at => calls[at]).ToLookup(static call => CancelRows.IsCancel(call.Submission.Request));
+            var round = positions.Select(at => calls[at]).ToLookup(IsCancel);
             await SubmitAsync([.. round[false]]).ConfigureAwait(false);
-            var limit = new ParallelOptions
-            {
-                MaxDegreeOfParallelism = client.Surroundings.SubmitLimits.Concurrency,
-                CancellationToken = cancel,
-            };
-            if (round.Contains(true)) await Parallel.ForEachAsync(round[true], limit, (call, _) => CancelAsync(call)).ConfigureAwait(false);
+            await CancelAllAsync([.. round[true]]).ConfigureAwait(false);
         }
 
         foreach (var call in calls) answers[call.Row] = call.Answer ?? AnswerOf(_givenUp!);
         return answers;
     }
+
+    private static bool IsCancel(RowCall call) => CancelRows.IsCancel(call.Submission.Request);
 
     private static bool NeedsOrder(V1.SubmitWorkflowRequest request) => OlderNodes.HasKeyRule(request) || CancelRows.IsCancel(request);
 
@@ -96,7 +100,32 @@ internal sealed class RowCalls(SwimClient client, CancellationToken cancel)
                 ? new RowAnswer(result.Workflow.Acked, $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.")
                 : Refused(result.Error);
             _blocked.Note(call.Submission.Request, result.Error);
+            if (result is { IsStored: true, Workflow.IsExisting: true }) await WarnIfCancelledAsync(call, result.Workflow).ConfigureAwait(false);
         }
+    }
+
+    // Nobody sees the response for a row, so only the log can say that a cancelled job still has its key.
+    private async Task WarnIfCancelledAsync(RowCall call, WorkflowHandle holder)
+    {
+        var request = call.Submission.Request;
+        var isFirstTry = call.Row is { Failures: 0, Error: null };
+        if (!isFirstTry || OlderNodes.HasKeyRule(request) || !CancelRows.MayReach(request, call.Row.Id) || _hasLookupFailed) return;
+        try
+        {
+            var run = await call.Submission.HeadOfAsync(client, holder.Id, cancel).ConfigureAwait(false);
+            if (run?.State == V1.WorkflowState.Cancelled) OutboxLog.KeyOfCancelledJob(log, call.Row.Name, request.IdempotencyKey, holder.Id);
+        }
+        catch (SwimException)
+        {
+            // The row is stored, and a warning isn't worth holding up the rest of the batch.
+            _hasLookupFailed = true;
+        }
+    }
+
+    private Task CancelAllAsync(List<RowCall> calls)
+    {
+        var limit = new ParallelOptions { MaxDegreeOfParallelism = client.Surroundings.SubmitLimits.Concurrency, CancellationToken = cancel };
+        return calls.Count == 0 ? Task.CompletedTask : Parallel.ForEachAsync(calls, limit, (call, _) => CancelAsync(call));
     }
 
     private async ValueTask CancelAsync(RowCall call)

@@ -21,7 +21,7 @@ internal sealed class RowSender(SwimClient client, ClusterWatch cluster, ILogger
         // Once this cluster may have stored a row, no other must take it.
         var unowned = rows.Where(static row => RowTag.Of(row.Aliases) is null or { Node: RowTag.NoNode });
         if (cluster.View is { IsCurrent: true } view) await table.TagAsync(unowned, view.Tag, cancel).ConfigureAwait(false);
-        var results = await new RowCalls(client, cancel).SendAsync(rows).ConfigureAwait(false);
+        var results = await new RowCalls(client, log, cancel).SendAsync(rows).ConfigureAwait(false);
         var stored = rows.FindAll(row => results[row].Acked is not null);
         var durable = stored.FindAll(row => results[row].Acked >= AckLevel.K);
         await table.DeleteAsync(durable.ConvertAll(static row => row.Id), cancel).ConfigureAwait(false);

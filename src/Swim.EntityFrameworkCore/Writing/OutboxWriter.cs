@@ -103,6 +103,7 @@ internal sealed record OutboxWriter
         if (@namespace.Length > 0 && Submission.FaultInKey(@namespace) is not null)
             throw new ArgumentException("A namespace has at most 255 bytes and no control characters.", nameof(@namespace));
         Add(db, new GeneratedValues(db, Warn), () => CancelRows.Write(key, @namespace));
+        Surroundings.Hooks.OnCancelled(key);
     }
 
     /// <summary>Wakes the relay of that database, or has it reported that there is none.</summary>
@@ -140,7 +141,7 @@ internal sealed record OutboxWriter
 
         var row = RowOf(db, submission);
         db.Add(row);
-        pending.Add(row, generated.Untracked);
+        pending.Add(row, submission.Request, generated.Untracked);
     }
 
     private SwimOutboxRow RowOf(DbContext db, Submission submission)

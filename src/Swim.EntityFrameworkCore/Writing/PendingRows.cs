@@ -41,13 +41,16 @@ internal sealed class PendingRows(DbContext db)
     /// <summary>False once many unsaved rows of this name have passed the same checks.</summary>
     public bool IsWorthSearching(string name) => _counts.GetValueOrDefault(name) < SearchesMax;
 
-    public void Add(SwimOutboxRow row, IReadOnlyList<(object Entity, IProperty Property)> untracked)
+    public void Add(SwimOutboxRow row, V1.SubmitWorkflowRequest request, IReadOnlyList<(object Entity, IProperty Property)> untracked)
     {
         _counts[row.Name] = _counts.GetValueOrDefault(row.Name) + 1;
         var transaction = TransactionState.Of(db);
         // A retrying strategy repeats the call together with any kind of change.
         var followsChanges = ExecutionStrategy.Current is null ? transaction?.HasAcceptedChanges : transaction?.HasChanges;
-        _rows.Add(new Pending(row, followsChanges == true ? transaction : null, ExecutionStrategy.Current, untracked));
+        _rows.Add(new Pending(row, followsChanges == true ? transaction : null, ExecutionStrategy.Current, untracked)
+        {
+            KeyedRequest = CancelRows.MayReach(request, row.Id) ? request : null,
+        });
         if (followsChanges != true || !IsWorthSearching(row.Name)) return;
         NoteCompanions();
         // A pooled context forgets its subscribers, so this is renewed.
@@ -62,6 +65,8 @@ internal sealed class PendingRows(DbContext db)
         Prune();
         if (_rows.Exists(static pending => pending.RestsOn is { IsRolledBack: false })) NoteCompanions();
         GeneratedValues.CheckStillUntracked(db, [.. _rows.SelectMany(static pending => pending.Untracked)]);
+        var keyed = from pending in _rows where pending.KeyedRequest is not null select (pending.Row, pending.KeyedRequest!);
+        foreach (var row in NetEffect.Reduce(keyed)) db.Entry(row).State = EntityState.Detached;
     }
 
     public void OnSaved(TransactionState? transaction)
@@ -112,5 +117,9 @@ internal sealed class PendingRows(DbContext db)
 
     private sealed record Pending(
         SwimOutboxRow Row, TransactionState? RestsOn, ExecutionStrategy? Strategy,
-        IReadOnlyList<(object Entity, IProperty Property)> Untracked);
+        IReadOnlyList<(object Entity, IProperty Property)> Untracked)
+    {
+        /// <summary>The row's request if the key rules apply to it, and null otherwise.</summary>
+        public V1.SubmitWorkflowRequest? KeyedRequest { get; init; }
+    }
 }

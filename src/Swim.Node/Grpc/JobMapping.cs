@@ -47,6 +47,14 @@ internal static class JobMapping
         return [.. request.Aliases];
     }
 
+    public static WorkflowId? OriginOf(SubmitWorkflowRequest request)
+    {
+        if (request.EnqueuedBy.Length == 0) return null;
+        return WorkflowId.TryParse(request.EnqueuedBy, out var origin)
+            ? origin
+            : throw ApiErrors.Invalid("enqueued_by must be the 32 hexadecimal digits of a workflow's ID, or empty.");
+    }
+
     public static CallId CallOf(string text) => CallId.TryParse(text, out var call) ? call : throw ApiErrors.Invalid(
         "call_id must be 32 hexadecimal digits: 16 for the microseconds since 1970, and 16 random ones. Leave it empty to have one drawn.");
 

@@ -63,6 +63,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Terms = terms,
             IsNewCall = request.CallIsNew,
             Aliases = JobMapping.AliasesOf(request),
+            EnqueuedBy = JobMapping.OriginOf(request),
             LeastLevel = read.Definition.MembersLevel,
             Trace = read.UsesTrace || NodeSpans.AreWanted ? TraceOf(context) : "",
         };
@@ -280,6 +281,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             WithDependents = request.WithDependents,
             NewKey = request.NewKey,
             IsDryRun = request.DryRun,
+            IsBulk = request.Bulk,
         };
         var done = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
         return new RetryWorkflowResponse

@@ -37,7 +37,8 @@ internal sealed class Documents(Recipe recipe)
     /// <summary>Makes a job for a reusable key. It need not run, since a later call may supersede or cancel it.</summary>
     public static ExpectedRun Keyed(string effect, TimeSpan delay, TimeSpan work)
     {
-        var call = Call("t", effect, (int)work.TotalMilliseconds);
+        // A late call runs the document of a newer one, and that is an effect of its own.
+        var call = Call("t", effect + " in ${{ $RUN.id }}", (int)work.TotalMilliseconds);
         if (delay == TimeSpan.Zero) return Of("keyed", call) with { Effects = 0 };
         var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
         call["depends_on"] = new JsonArray("wait");

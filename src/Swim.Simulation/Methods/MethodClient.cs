@@ -32,6 +32,7 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         Follow();
         Insist(run.Submit, reply =>
         {
+            if (reply is Submitted { Id: var id } && id.Place == run.Id.Place && ledger.Find(id) is null) FollowLateCall(id);
             run.IsAcknowledged |= reply is Submitted submitted && submitted.Id == run.Id;
             return run.IsAnswered |= reply is Submitted or Refused { Reason: RefusalReason.AlreadyExists };
         });
@@ -65,6 +66,13 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         static reply => reply is Operated done && done.Tasks.Contains("run"));
 
     private static bool IsFinal(Reply reply) => reply is not Refused { Reason: RefusalReason.Unavailable or RefusalReason.ResourceExhausted };
+
+    // A late Replace call runs the program of a newer one.
+    private void FollowLateCall(WorkflowId id)
+    {
+        var submit = ledger.Runs.First(newer => newer.Id.Content == id.Content).Submit with { Id = id, Terms = run.Submit.Terms };
+        new MethodClient(ledger, new SubmittedRun(submit) { IsAnswered = true, IsAcknowledged = true }).Follow();
+    }
 
     private SentAct Act(List<SentAct> acts, Command command, Predicate<Reply> acknowledges)
     {

@@ -6,9 +6,14 @@ namespace Swim.Simulation.Outside;
 /// <summary>A call with a reusable key that a client has sent. <paramref name="Job"/> is null for a cancel.</summary>
 internal sealed record KeyCall(string Key, CallId Id, WorkflowId? Job)
 {
+    public bool IsReplace { get; init; }
+
     /// <summary>The workflow that the answer has named: its own, or the one in whose favour it was skipped.</summary>
     public WorkflowId? Answer { get; set; }
 
     /// <summary>When it was answered; null while it was not.</summary>
     public TimeSpan? AnsweredAt { get; set; }
+
+    /// <summary>True if that workflow was stored for this call. If the call was late, the workflow has the content of a newer call.</summary>
+    public bool Owns(WorkflowId? workflow) => Job is { } own && own.Place == workflow?.Place;
 }

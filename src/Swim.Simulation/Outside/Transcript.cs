@@ -81,6 +81,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     {
         if (reply is Operated && _acts.FindLastIndex(act => ReferenceEquals(act.Command, command)) is >= 0 and var at)
             _acts[at] = _acts[at] with { DoneBy = cluster.Elapsed };
+        if (command is SubmitCommand { Terms.IsReusable: true } && reply is Submitted keyed) ExpectLateCall(keyed.Id);
         if (command is SubmitCommand && reply is Submitted submitted) OnSubmitted(submitted, askedAt);
         if (command is GetCommand get && Find(get.Id) is { } job && askedAt >= job.ReadAt) OnRead(job, askedAt, reply);
     }
@@ -100,6 +101,16 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     {
         _diskLosses.Add(cluster.Elapsed);
         LastDiskLossMs = cluster.TrueMs;
+    }
+
+    // The job of a late Replace call has the place of that call, and the content of a newer one.
+    private void ExpectLateCall(WorkflowId job)
+    {
+        if (_firstSent.ContainsKey(job)) return;
+        var call = _firstSent.Keys.First(sent => sent.Place == job.Place);
+        _firstSent[job] = _firstSent[call];
+        _lastSent[job] = _lastSent[call];
+        _documents[job] = _documents.First(sent => sent.Key.Content == job.Content).Value;
     }
 
     private void OnSubmitted(Submitted submitted, TimeSpan askedAt)

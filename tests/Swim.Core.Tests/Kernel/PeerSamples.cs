@@ -33,7 +33,18 @@ internal static class PeerSamples
 
     /// <summary>At least one of every message.</summary>
     public static IEnumerable<PeerMessage> All() =>
-        OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour());
+        OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour()).Concat(OfLevelFive());
+
+    /// <summary>With the fields of language level 5.</summary>
+    public static IEnumerable<PeerMessage> OfLevelFive() =>
+    [
+        new Forward(1, new RetryCommand("default", Workflow) { IsBulk = true }),
+        new Forward(1, new SubmitCommand(Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K)
+        {
+            Terms = new JobTerms { Policy = KeyPolicy.Replace, Call = new CallId(9, 1), ChainStart = new CallId(7, 1) },
+            EnqueuedBy = Workflow,
+        }),
+    ];
 
     private static IEnumerable<PeerMessage> OfMethods()
     {

@@ -151,14 +151,15 @@ public sealed class CancelByKeyTests
     }
 
     [Fact]
-    public void A_key_has_one_mark_and_that_expires()
+    public void A_key_has_one_mark_and_one_record_and_both_expire()
     {
         var cluster = new JobCluster(adjust: static world => world.Forgetting = SealingCluster.Keeping(10));
         for (var cancel = 0; cancel < 20; cancel++) cluster.Cancel();
         var bucket = cluster.Nodes.OwnBucket(CancelMark.IdOf(WorkflowId.PlaceOf("default", Key)));
+        Assert.Equal(2, bucket.TombstoneCount);
+        cluster.Run(9);
         Assert.Equal(1, bucket.TombstoneCount);
-
-        cluster.Run(10);
+        cluster.Run(15);
 
         Assert.Equal(0, bucket.TombstoneCount);
     }

@@ -2,6 +2,7 @@ using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
@@ -26,8 +27,13 @@ internal static class OperationCodec
         .Then(
             0,
             static command => command is RescheduleCommand,
-            static (ref to, command) => to.Write(((RescheduleCommand)command).AtUnixMs),
-            ReadTime);
+            static (ref to, command) => to.Write((command as RescheduleCommand)?.AtUnixMs ?? 0),
+            ReadTime)
+        .Then(
+            LanguageLevel.OfJobControl,
+            static command => command is RetryCommand { IsBulk: true },
+            static (ref to, command) => to.Write(command is RetryCommand { IsBulk: true }),
+            static (ref from, command) => from.ReadBoolean() && command is RetryCommand retry ? retry with { IsBulk = true } : command);
 
     private static OperateCommand ReadTime(ref MessagePackReader reader, OperateCommand command)
     {

@@ -22,8 +22,11 @@ internal sealed record CancelMark(CallId Call, string Namespace)
     /// <summary>Returns the place of the key if the ID is that of a mark, and null otherwise.</summary>
     public static ulong? KeyPlaceOf(WorkflowId id) => id.Content == Content ? id.Place ^ 1 : null;
 
-    /// <summary>True for the tombstone that holds a mark. It is never sealed, because a planner must see it without a read.</summary>
+    /// <summary>True for a tombstone that holds a mark or a <see cref="KeyRecord"/>.</summary>
     public static bool IsIn(Cell tombstone) => tombstone.Key.Workflow.Content == Content;
+
+    /// <summary>True for a tombstone that holds a mark. It is never sealed, because a planner must see it without a read.</summary>
+    public static bool StaysInMemory(Cell tombstone) => IsIn(tombstone) && CellPayloads.Tombstone(tombstone).Outcome != KeyRecord.Outcome;
 
     public static CancelMark? Find(Bucket bucket, ulong keyPlace) =>
         bucket.Forgotten.Find(IdOf(keyPlace)) is { } cell && CellPayloads.Tombstone(cell).Mark is { } mark

@@ -5,6 +5,7 @@ using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Keys;
 
 namespace Swim.Core.Planning.Claims;
 
@@ -66,7 +67,8 @@ internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter wr
     {
         if (call.Now.Ticks < claim.KeyDueTicks || call.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;
         claim.KeyDueTicks = call.Now.After(WorkerTiming.PingPeriod / 2);
-        if (cells.Definition!.Tasks[attempt.Task].Scheduling.Limits.Any(static limit => !limit.IsRate))
+        var holdsJobKey = cells.Root is { Submission: not null } root && (root.HasReusableKey || root.OthersOfKey().Count > 0);
+        if (holdsJobKey || cells.Definition!.Tasks[attempt.Task].Scheduling.Limits.Any(static limit => !limit.IsRate))
             call.Send(claim.Executor, new AttemptHasKey(attempt));
     }
 

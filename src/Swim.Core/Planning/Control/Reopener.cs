@@ -1,10 +1,12 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning.Control;
 
@@ -40,10 +42,18 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
         var stamp = writes.Tick();
         var next = new TaskStatus(status.Generation + 1, TaskState.Pending, 0, stamp, call.Self, TaskStatusDetail.Empty);
         var follows = status.Detail with { Token = stamp.Value, Result = default, Failure = TaskFailure.None };
-        if (one.KeepsChild) next = next with { State = TaskState.Running, Attempt = status.Attempt, Detail = follows };
+        var resumes = one.KeepsChild || IsRescheduledDelay(cells, task, status);
+        if (resumes) next = next with { State = TaskState.Running, Attempt = status.Attempt, Detail = follows };
         writes.WriteStatus(cells.Id, one.Task, stamp, next);
-        if (one.KeepsChild) writes.WriteInputs(ClaimedAttempt.Of(cells.Id, one.Task, next), NodeId.None, given);
+        if (resumes) writes.WriteInputs(ClaimedAttempt.Of(cells.Id, one.Task, next), NodeId.None, given);
     }
+
+    // Only its status has the new time. If the delay began again, it would take its original time from the input.
+    private static bool IsRescheduledDelay(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
+        status.State == TaskState.Cancelled && cells.FollowedBy(task.Index, status) is FollowedWait && !task.Arguments.ContainsKey("event")
+        && task.Flow.Section == Section.Tasks && task.DependsOn.All(earlier => cells.StatusOf(earlier)?.State == TaskState.Succeeded)
+        && cells.Root!.OfKind(CellKind.Intervention).Any(cell => cell.Timestamp.PhysicalMs >= status.Detail.StartedUnixMs
+            && CellPayloads.Read(cell, Intervention.Read).Kind == HistoryKind.Rescheduled);
 
     private void WriteKey(Reopening one, TaskDefinition task, TaskStatus ended)
     {

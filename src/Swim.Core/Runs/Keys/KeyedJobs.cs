@@ -38,9 +38,12 @@ internal static class KeyedJobs
         public CallId Call => cells.Submission!.Terms?.Call ?? default;
 
         /// <summary>The latest call that it stands for: its own, or one that was skipped in its favour.</summary>
-        public CallId LatestCall => cells.Find(CellKind.SkippedCall, default) is { } cell
-            ? CallId.Max(cells.Call, CellPayloads.Read(cell, CallId.Read))
-            : cells.Call;
+        public CallId LatestCall => CallId.Max(cells.Call, cells.SkippedCall);
+
+        /// <summary>Like its latest call, except that a job in a chain counts from the start of that chain.</summary>
+        public CallId LatestRequest => CallId.Max(cells.Submission!.Terms?.Requested ?? default, cells.SkippedCall);
+
+        private CallId SkippedCall => cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
 
         /// <summary>
         /// When it was last asked for without a call ID: by a direct plain submission, or by a retry. It is zero otherwise.
@@ -69,7 +72,7 @@ internal static class KeyedJobs
             : [];
 
         /// <summary>True if the workflow was asked for before that cancel.</summary>
-        public bool IsCancelledBy(CancelMark mark) => cells.Submission!.Namespace == mark.Namespace && cells.LatestCall < mark.Call
+        public bool IsCancelledBy(CancelMark mark) => cells.Submission!.Namespace == mark.Namespace && cells.LatestRequest < mark.Call
             && cells.AskedWithoutCall < mark.Timestamp && UnixUsOf(cells.AskedWithoutCall) <= mark.Call.UnixUs;
     }
 }

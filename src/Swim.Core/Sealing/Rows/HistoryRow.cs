@@ -15,7 +15,7 @@ namespace Swim.Core.Sealing.Rows;
 /// <param name="Place">A tombstone has its own timestamp here.</param>
 /// <param name="Pack">The ordinal of its pack.</param>
 /// <param name="FinishedMs">When it ended.</param>
-/// <param name="LastWriteMs">The latest timestamp of its cells.</param>
+/// <param name="LastWriteMs">The latest timestamp of its cells. For a tombstone, when its grace period begins.</param>
 /// <param name="RetentionMs">Its own retention, or <see cref="NoRetention"/>.</param>
 /// <param name="Details">The bytes of its <see cref="RowDetails"/>; none for a tombstone.</param>
 internal readonly record struct HistoryRow(
@@ -50,7 +50,8 @@ internal readonly record struct HistoryRow(
 
     public static HistoryRow Of(Cell tombstone, int pack) => new(
         new RunKind("", "", default, false), new ListPlace(tombstone.Timestamp, tombstone.Key.Workflow), pack,
-        tombstone.Timestamp.PhysicalMs, tombstone.Timestamp.PhysicalMs, NoRetention, default);
+        tombstone.Timestamp.PhysicalMs, Math.Max(tombstone.Timestamp.PhysicalMs, CellPayloads.Tombstone(tombstone).Created.PhysicalMs),
+        NoRetention, default);
 
     public RowDetails ReadDetails()
     {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Swim.Client;
 using Swim.Node.Http;
 using Swim.Node.Web.Screens;
 
@@ -22,13 +23,18 @@ internal static class Deeds
         }
 
         var problems = new Problem?[targets.Count];
-        await Parallel.ForAsync(0, targets.Count, AtOnce, async (at, _) =>
-            problems[at] = await TryAsync(action, visit, targets[at], form).ConfigureAwait(false)).ConfigureAwait(false);
+        var positions = Enumerable.Range(0, targets.Count);
+        var groups = action == PageAction.Retry ? BulkOrder.RetryGroups(positions, at => targets[at].Id) : positions.Chunk(1);
+        await Parallel.ForEachAsync(groups, AtOnce, async (group, _) =>
+        {
+            foreach (var at in group) problems[at] = await TryAsync(action, visit, targets[at], form).ConfigureAwait(false);
+        }).ConfigureAwait(false);
         var failed = targets.Zip(problems).Where(static one => one.Second is not null).ToList();
         if (failed.Count == 0) return (After(visit.Address.Plain, action, targets.Count), null);
         var dialog = new Dialog(action, [.. failed.Select(static one => new DialogLine(one.First, "", null, one.Second!.Error.Message))])
         {
             Done = targets.Count - failed.Count,
+            Skipped = failed.Count(static one => one.Second!.Error.Code == SwimErrorCodes.Outdated),
             Status = failed.Count == targets.Count ? failed[0].Second!.Status : null,
         };
         return (null, new Page(await Screen.LoadAsync(visit).ConfigureAwait(false), visit) { Dialog = dialog });

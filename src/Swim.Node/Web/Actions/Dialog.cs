@@ -16,6 +16,9 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     /// <summary>Null while it asks. Afterwards, how often it has worked; the lines are then those that failed.</summary>
     public int? Done { get; init; }
 
+    /// <summary>How many of the lines are outdated runs that a bulk retry has left out.</summary>
+    public int Skipped { get; init; }
+
     /// <summary>True where a cancel would start undos.</summary>
     public bool HasUndos { get; init; }
 

@@ -138,6 +138,7 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         WorkflowId = target.Id,
         TaskId = target.Part,
         DryRun = form is null,
+        Bulk = visit.Address["run"].Length == 0,
         Reason = form?["reason"] ?? "",
         RequestId = form?.RequestId ?? "",
     };

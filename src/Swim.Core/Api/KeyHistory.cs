@@ -1,0 +1,91 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs.Keys;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Remembers the latest calls with a key after their jobs have finished, so that a late call or a bulk retry can't restore an old
+/// value. Design: docs/internals/jobs.md.
+/// </summary>
+internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter writes)
+{
+    // Only a badly wrong clock leaves a call this far ahead. Its record would outrank every new call, so it is ignored until it expires.
+    private const long AheadUsMax = 3_600_000 * CallId.UsPerMs;
+
+    // Keeps the expiry time within the range of a timestamp.
+    private static readonly TimeSpan LifetimeMax = TimeSpan.FromDays(36_500);
+
+    /// <summary>Returns the places that the key rules read to serve a command. Loading them can reveal further places.</summary>
+    public IEnumerable<ulong> PlacesFor(BucketCommand command) => command switch
+    {
+        SubmitCommand { Terms.IsReusable: true } submit => PlacesForCall(submit),
+        CancelKeyCommand cancel => PlacesOfRecords(cancel.Namespace, cancel.Place),
+        RetryCommand retry when store.Find(retry.Id)?.Root is { } root => PlacesOfRecords(retry.Namespace, root.KeyPlace),
+        _ => [],
+    };
+
+    /// <summary>Returns the recorded call, or null if there is none in memory.</summary>
+    public CancelMark? Read(KeyRecord record) =>
+        BucketOf(record.Place) is { } bucket && CancelMark.Find(bucket, record.ShadowPlace) is { } latest
+        && latest.Namespace == record.Namespace && IsPlausible(latest.Call)
+            ? latest
+            : null;
+
+    /// <summary>Records a call, unless a later one is recorded. <paramref name="retention"/> is that of its job, if it has its own.</summary>
+    public void Write(KeyRecord record, CallId id, TimeSpan retention = default)
+    {
+        // The place is still sealed only if its history file is unreadable.
+        if (BucketOf(record.Place) is not { } bucket || bucket.MustLoad(record.Place)) return;
+        if (!IsPlausible(id) || CancelMark.Find(bucket, record.ShadowPlace)?.Call >= id) return;
+
+        // A tombstone expires one grace period after its creation time, so a time in the future makes it outlive the earlier jobs.
+        var settings = call.Settings.Forgetting;
+        var lifetime = new[] { retention, settings.Retention, 2 * settings.Grace }.Max();
+        var lifetimeMs = (long)Math.Min(lifetime.TotalMilliseconds, LifetimeMax.TotalMilliseconds);
+        var stamp = writes.Tick();
+        var value = new TombstoneValue(HlcTimestamp.From(stamp.PhysicalMs + lifetimeMs, 0), KeyRecord.Outcome)
+        {
+            Mark = new CancelMark(id, record.Namespace),
+        };
+        writes.Write(stamp, new CellKey(CancelMark.IdOf(record.ShadowPlace), CellKind.Tombstone, default), CellPayloads.Encode(value));
+    }
+
+    /// <summary>Returns the job of the newest <c>Replace</c> call, if that call has overtaken this one. The job may be deleted.</summary>
+    public WorkflowId? FindNewerJob(SubmitCommand submit) =>
+        PlaceOfNewerJob(submit) is { } place ? BucketOf(place)!.HolderOf(place, submit.Namespace, submit.Key) : null;
+
+    /// <summary>True if a newer <c>Replace</c> call has followed the job. A job stored after that call already has its arguments.</summary>
+    public bool WasReplacedLater(WorkflowCells job) =>
+        Read(KeyRecord.OfReplacement(job.Submission!.Namespace, job.KeyPlace)) is { } latest && job.Created < latest.Timestamp
+        && (job.Call == default ? KeyedJobs.UnixUsOf(job.Created) <= latest.Call.UnixUs : job.Call < latest.Call);
+
+    /// <summary>True if the job's key was cancelled after the job had stopped.</summary>
+    public bool WasCancelledLater(WorkflowCells job) =>
+        Read(KeyRecord.OfCancellation(job.Submission!.Namespace, job.KeyPlace)) is { } latest && job.IsCancelledBy(latest)
+        && (job.Find(CellKind.Phase, default) is not { } stop || stop.Timestamp < latest.Timestamp);
+
+    private static ulong[] PlacesOfRecords(string @namespace, ulong keyPlace) =>
+        [KeyRecord.OfReplacement(@namespace, keyPlace).Place, KeyRecord.OfCancellation(@namespace, keyPlace).Place];
+
+    private IEnumerable<ulong> PlacesForCall(SubmitCommand submit)
+    {
+        if (submit.EnqueuedBy is { } origin && Buckets.BucketOf(origin.Place) == submit.Bucket) yield return origin.Place;
+        if (submit.Terms!.Policy == KeyPolicy.Replace) yield return KeyRecord.OfReplacement(submit.Namespace, submit.KeyPlace).Place;
+        if (PlaceOfNewerJob(submit) is { } place) yield return place;
+    }
+
+    private ulong? PlaceOfNewerJob(SubmitCommand submit) =>
+        submit.Terms is { Policy: KeyPolicy.Replace } terms
+        && Read(KeyRecord.OfReplacement(submit.Namespace, submit.KeyPlace)) is { } latest && latest.Call > terms.Call
+            ? (terms with { Call = latest.Call }).Place(new WorkflowId(submit.KeyPlace, 0)).Place
+            : null;
+
+    private bool IsPlausible(CallId id) => id.UnixUs <= (call.Now.WallMs * CallId.UsPerMs) + AheadUsMax;
+
+    private Bucket? BucketOf(ulong place) => store.Find(Buckets.BucketOf(place));
+}

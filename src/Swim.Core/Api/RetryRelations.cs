@@ -1,0 +1,57 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Keys;
+
+namespace Swim.Core.Api;
+
+/// <summary>Checks the manual retry of a finished workflow against the other jobs with its key, its parent and its continuations.</summary>
+internal sealed class RetryRelations(KeyHistory history, WorkflowCells job)
+{
+    /// <summary>The error code for a workflow that a bulk retry leaves out.</summary>
+    public const string Outdated = "OUTDATED";
+
+    private const int NamedMax = 8;
+
+    public Refused? WhyNot(RetryCommand command)
+    {
+        if (job.IsOpen) return null;
+        if (command.IsBulk && WhyOutdated() is { } reason)
+            return new Refused(RefusalReason.FailedPrecondition, Outdated, $"{reason} A bulk retry leaves this workflow out.");
+        if (job.IsReplaced || job.OthersOfKey() is not [.., var other]) return null;
+
+        // The bulk retry may just have reopened an older job. This one replaces it or waits behind it, as its call would.
+        if (command.IsBulk && Replaces(job, other)) return null;
+        return new Refused(
+            RefusalReason.FailedPrecondition, "KEY_TAKEN",
+            $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
+    }
+
+    /// <summary>Returns what somebody who retries only this workflow should know.</summary>
+    public IEnumerable<string> Warnings(RetryCommand command)
+    {
+        if (job.IsOpen || command.IsBulk) yield break;
+        if (WhyOutdated() is { } reason) yield return $"{reason} This workflow runs anyway, with its original arguments.";
+        if (job.Run!.Outcome != WorkflowState.Cancelled) yield break;
+
+        // A parent doesn't list its continuations, so those in history files can't be named.
+        var chain = job.Home!.Workflows.Where(next => next.AwaitedParent?.Id == job.Id && next.Cause == StopCause.ParentCancelled)
+            .Select(static next => next.Id).Take(NamedMax).ToList();
+        if (chain.Count == 0 && !job.Home.HasSealed) yield break;
+        var examples = chain.Count > 0 ? $", such as {string.Join(", ", chain)}" : "";
+        yield return $"Any continuations that were cancelled with this workflow stay cancelled{examples}. "
+            + "To retry them, run: swim bulk retry --state cancelled --error PARENT_CANCELLED";
+    }
+
+    private static bool Replaces(WorkflowCells newer, WorkflowCells older) =>
+        newer.Submission!.Terms?.Policy == KeyPolicy.Replace && older.HasReusableKey && newer.Call > older.Call;
+
+    private string? WhyOutdated()
+    {
+        if (job.Cause == StopCause.ParentGone) return "The workflow that it continues never succeeded.";
+        if (job.IsReplaced || history.WasReplacedLater(job) || job.OthersOfKey().Exists(other => Replaces(other, job)))
+            return "A newer call with the same key has replaced it.";
+        return history.WasCancelledLater(job) ? "Its key has since been cancelled." : null;
+    }
+}

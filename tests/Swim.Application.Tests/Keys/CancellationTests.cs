@@ -1,0 +1,110 @@
+using Swim.Application.Tests.Outbox;
+using Swim.Cluster.Tests;
+using Swim.EntityFrameworkCore;
+
+namespace Swim.Application.Tests.Keys;
+
+/// <summary>A cancellation by key ends the work, or the log says why it can't.</summary>
+[Collection(nameof(Databases))]
+public sealed class CancellationTests(Databases databases)
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private static readonly JobOptions NextRound = new() { Key = "feed", IfKeyExists = KeyRule.SkipUntilStarted, Delay = Minute };
+
+    private readonly List<int> _runs = [];
+
+    [Fact]
+    public async Task Jobs_that_their_own_save_cancels_are_not_saved()
+    {
+        await using var shop = await StartAsync();
+        var db = shop.Db();
+        foreach (var order in Enumerable.Range(0, 150)) db.Enqueue<Feeds>(f => f.Read(order), new() { Key = $"order-{order}" });
+        foreach (var order in Enumerable.Range(1, 149)) db.Cancel($"order-{order}");
+        Assert.Equal(150, await db.SaveChangesAsync());
+        await shop.SettleAsync();
+        Assert.Equal([0], _runs);
+    }
+
+    [Fact]
+    public async Task A_later_save_of_the_same_transaction_cancels_a_job()
+    {
+        await using var shop = await StartAsync();
+        var db = shop.Db();
+        await using (var transaction = await db.Database.BeginTransactionAsync())
+        {
+            db.Enqueue<Feeds>(f => f.Read(1), new() { Key = "order" });
+            await db.SaveChangesAsync();
+            db.Cancel("order");
+            await db.SaveChangesAsync();
+            await transaction.CommitAsync();
+        }
+
+        await shop.SettleAsync();
+        var job = await (await shop.Client.FindAsync("order"))!.StatusAsync();
+        Assert.Equal((WorkflowState.Cancelled, 0), (job.State, job.Tasks[0].Attempt));
+    }
+
+    [Fact]
+    public async Task A_cancellation_that_commits_rounds_later_still_stops_a_job_that_enqueues_itself()
+    {
+        await using var shop = await StartAsync();
+        await shop.Client.EnqueueAsync<Feeds>(f => f.PollAsync(1, false), NextRound);
+        shop.Db().Cancel("feed");
+        await shop.AdvanceAsync(2.5 * Minute);
+        await shop.Db().SaveChangesAsync();
+        await shop.AdvanceAsync(3 * Minute);
+        Assert.Equal([1, 2], _runs);
+    }
+
+    [Fact]
+    public async Task A_handler_that_cancels_its_own_key_can_use_it_again()
+    {
+        await using var shop = await StartAsync();
+        await shop.Client.EnqueueAsync<Feeds>(f => f.PollAsync(1, true), NextRound);
+        await shop.AdvanceAsync(3.5 * Minute);
+        Assert.Equal([1, 2, 3], _runs);
+    }
+
+    [Fact]
+    public async Task A_row_whose_key_belongs_to_a_cancelled_job_is_logged()
+    {
+        await using var shop = await StartAsync();
+        var options = new JobOptions { Key = "order", Delay = Minute };
+        await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), options);
+        await shop.AdvanceAsync(Minute / 2);
+        shop.Db().Cancel("order");
+        shop.Db().Enqueue<Feeds>(f => f.Read(2), options);
+        await shop.Db().SaveChangesAsync();
+        await shop.AdvanceAsync(2 * Minute);
+        Assert.Empty(_runs);
+        Assert.Equal([2065], shop.OutboxEvents());
+    }
+
+    [Fact]
+    public async Task Cancelling_the_key_of_a_continuation_is_logged()
+    {
+        await using var shop = await StartAsync();
+        var parent = await shop.Client.EnqueueAsync<Feeds>(f => f.Read(1), new() { Delay = Minute });
+        await shop.Client.EnqueueAsync<Feeds>(f => f.Read(2), new() { After = parent.Id, Key = "next" });
+        await shop.Client.CancelByKeyAsync("other");
+        await shop.Client.CancelByKeyAsync("next");
+        Assert.Single(shop.Services.GetRequiredService<KeptLines>().All, static line => line.Event == 2066);
+    }
+
+    private async Task<SwimTestCluster> StartAsync() =>
+        Shops.Start(await databases.NewAsync(Databases.Sqlite), more: swim => swim.AddTasks<Feeds>().Services.AddSingleton(_runs));
+
+    internal sealed class Feeds(List<int> runs, ISwimJobs jobs)
+    {
+        [SwimTask("feeds:read")]
+        public void Read(int order) => runs.Add(order);
+
+        [SwimTask("feeds:poll")]
+        public async Task PollAsync(int round, bool cancelsFirst)
+        {
+            runs.Add(round);
+            if (cancelsFirst) await jobs.CancelByKeyAsync("feed");
+            await jobs.EnqueueAsync<Feeds>(f => f.PollAsync(round + 1, cancelsFirst), NextRound);
+        }
+    }
+}
