@@ -46,4 +46,9 @@ internal static partial class OutboxLog
 
     [LoggerMessage(2062, LogLevel.Information, "{Context} could not save an announcement, so a second cluster may go unnoticed: {Reason}")]
     public static partial void NotAnnounced(ILogger log, string context, string reason);
+
+    [LoggerMessage(2101, LogLevel.Warning,
+        "This cluster adopts {Count} row(s) of {Context} from a program with another environment or cluster name. To avoid the "
+        + "ten-minute delay, run that program with DOTNET_ENVIRONMENT={Environment} and this cluster's name")]
+    public static partial void AdoptedUnassigned(ILogger log, int count, string context, string environment);
 }

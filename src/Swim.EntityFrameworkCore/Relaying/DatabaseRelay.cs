@@ -178,6 +178,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         var view = isEmpty && !Second.HasSuspects ? _cluster.View : await LookAsync(BusyViewAge, cancel).ConfigureAwait(false);
         if (isEmpty) _survey.Clear();
         else await _survey.RenewAsync(table, view, cancel).ConfigureAwait(false);
+        Foreign.Observe(view, _survey.Groups);
         var work = _survey.Groups.FindAll(static group => group.Kind != RowKind.Announcement);
         var own = work.FindAll(group => view.OwnerOf(group.Tag) == RowOwner.ThisCluster);
         var held = own.FindAll(static group => group.Kind == RowKind.Held);

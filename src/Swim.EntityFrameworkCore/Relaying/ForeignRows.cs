@@ -4,18 +4,33 @@ using Swim.EntityFrameworkCore.Ownership;
 namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// Watches the rows of nodes that are no members. Once they are abandoned, it adopts those of a cluster that this one has replaced, and
-/// reports the others.
+/// Watches the rows of nodes that are no members. Once they are abandoned, it adopts those of a cluster that this one has replaced and
+/// those of a writer that never reached a node, and reports the others.
 /// </summary>
 internal sealed class ForeignRows(string outbox, ILogger log)
 {
     private const long AbandonedAfterMs = 600_000;
     private const long ReportedAfterMs = 300_000;
     private const int NamedMax = 3;
+    private const int RememberedMax = 1_000;
 
+    private readonly HashSet<RowTag> _otherClusters = [];
     private HashSet<RowTag> _reported = [];
 
     public string? Problem { get; private set; }
+
+    /// <summary>Whether to adopt rows whose writer never reached a node, and had another environment or cluster name.</summary>
+    public bool AdoptsUnassignedRows { get; init; } = true;
+
+    /// <summary>Remembers which other clusters use this database. Pass all groups, including announcements.</summary>
+    public void Observe(ClusterView view, List<RowGroup> groups)
+    {
+        // An unknown node may turn out to be a member that runs in another environment.
+        _otherClusters.RemoveWhere(tag => view.OwnerOf(tag) != RowOwner.OtherCluster);
+        var seen = groups.Select(static group => group.Tag).OfType<RowTag>()
+            .Where(tag => tag.Node != RowTag.NoNode && view.OwnerOf(tag) == RowOwner.OtherCluster);
+        _otherClusters.UnionWith(seen.Take(RememberedMax - _otherClusters.Count));
+    }
 
     /// <summary>Gives true if it has adopted any.</summary>
     public async Task<bool> TendAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
@@ -25,7 +40,7 @@ internal sealed class ForeignRows(string outbox, ILogger log)
         var adopted = 0;
         foreach (var group in groups.Where(group => table.NowMs - WaitsSinceMs(group) >= ReportedAfterMs))
         {
-            var isHeir = view.OwnerOf(group.Tag) != RowOwner.OtherCluster;
+            var isHeir = MayAdopt(view, group.Tag!);
             var isAbandoned = group.UntendedSinceMs <= limit;
             if (isHeir && isAbandoned && view.IsCurrent)
                 adopted += await AdoptAsync(table, view, group.Tag!, limit, cancel).ConfigureAwait(false);
@@ -41,19 +56,27 @@ internal sealed class ForeignRows(string outbox, ILogger log)
 
     private static long WaitsSinceMs(RowGroup group) => group.Kind == RowKind.Waiting ? group.OldestMs : group.UntendedSinceMs;
 
-    private static string Advice(ClusterView view, RowTag tag)
+    // A writer that never reached a node has only guessed its cluster: a console host ignores ASPNETCORE_ENVIRONMENT, for example.
+    // Its rows must be meant for this cluster unless another one uses the database. Comparing scopes would not rule that one out,
+    // since the scope of a client's row lacks the cluster name.
+    private bool MayAdopt(ClusterView view, RowTag tag) =>
+        view.OwnerOf(tag) != RowOwner.OtherCluster || (AdoptsUnassignedRows && tag.Node == RowTag.NoNode && _otherClusters.Count == 0);
+
+    private string Advice(ClusterView view, RowTag tag)
     {
         if (!view.IsCurrent) return "No node tells this program whether they belong to its cluster. Check its servers and its token.";
         var call = $"call db.AdoptOutboxAsync(\"{tag}\")";
-        return view.OwnerOf(tag) == RowOwner.OtherCluster
-            ? $"They belong to a cluster with another name or environment. Start that, delete them, or {call} to run them here."
-            : $"Their node is no member, so this cluster adopts them after ten minutes. To run them now, {call}.";
+        if (!MayAdopt(view, tag))
+            return $"They belong to a cluster with another name or environment. Start that, delete them, or {call} to run them here.";
+        var reason = tag.Node == RowTag.NoNode ? "Their writer had another environment or cluster name" : "Their node is no member";
+        return $"{reason}, so this cluster adopts them after ten minutes. To run them now, {call}.";
     }
 
     private async Task<int> AdoptAsync(OutboxTable table, ClusterView view, RowTag tag, long limitMs, CancellationToken cancel)
     {
         var count = await table.AdoptAsync(tag, view.Tag, tag.Kind == RowKind.Held ? long.MaxValue : limitMs, cancel).ConfigureAwait(false);
-        if (count > 0) OutboxLog.Adopted(log, count, outbox, tag.Node);
+        if (count > 0 && tag.Node == RowTag.NoNode) OutboxLog.AdoptedUnassigned(log, count, outbox, view.Environment);
+        else if (count > 0) OutboxLog.Adopted(log, count, outbox, tag.Node);
         return count;
     }
 }
