@@ -49,6 +49,16 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// </summary>
     public string? ConcurrencyBy { get; set; }
 
+    /// <summary>
+    /// Gets or sets whether a method of a class inherits the attempts, timeouts and <see cref="RetryInvalidArguments"/> that it doesn't set
+    /// from its interface's attribute. The default is true, with a warning at startup unless you set it explicitly. Concurrency limits are
+    /// always inherited, and a job that is enqueued through the interface always uses both attributes.
+    /// </summary>
+    public bool InheritInterfaceSettings { get => ExplicitInheritance ?? true; set => ExplicitInheritance = value; }
+
+    /// <summary>Null while <see cref="InheritInterfaceSettings"/> has its default.</summary>
+    internal bool? ExplicitInheritance { get; private set; }
+
     /// <summary>The index of the input that <see cref="ConcurrencyBy"/> names in the marked method; null if it names none.</summary>
     internal int? LimitInput { get; init; }
 

@@ -29,7 +29,10 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMa
     /// <summary>The class of the object that the method is called on.</summary>
     public Type Class => method.IsStatic || owner.IsRemote ? owner.Type : services.Noted(owner.Type) ?? owner.Type;
 
-    public SwimTaskAttribute Settings => mark.MergedWith(TaskMark.AllOf(Class, MethodDispatch.On(Class, method)), owner.Suffix);
+    /// <summary>The attributes that apply to the method of <see cref="Class"/>, the nearest first.</summary>
+    public List<TaskMark> AllMarks => TaskMark.AllOf(Class, MethodDispatch.On(Class, method));
+
+    public SwimTaskAttribute Settings => mark.MergedWith(AllMarks, owner.Suffix);
 
     /// <summary>The declarations through which a program without this class may call it.</summary>
     public IEnumerable<TaskMark> Contracts =>
@@ -40,6 +43,18 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMa
         ? MethodDispatch.AreSame(method, call.Method)
         : call.Type.IsAssignableFrom(Class)
             && MethodDispatch.AreSame(MethodDispatch.On(Class, call.Method), MethodDispatch.On(Class, method));
+
+    /// <summary>True if the service may be an instance of the called class, or a decorator around one.</summary>
+    public bool MayReach(HandlerCall call)
+    {
+        if (method.IsStatic || call.BorrowsMark || call.Mark is null) return false;
+        if (!MethodDispatch.AreSame(mark.Method, call.Mark.Method)) return false;
+        // A host that has not started has not created its services, so their classes are unknown.
+        var isClassUnknown = Class.IsAbstract || (!owner.IsRemote && services.Noted(owner.Type) is null);
+        return (isClassUnknown && call.Type.IsAssignableTo(Class)) || Decorators.MayWrap(Class, call.Type, mark.Method.DeclaringType!);
+    }
+
+    public SwimTaskAttribute SettingsFor(HandlerCall call) => mark.MergedWith(AllMarks, owner.Suffix, call.Mark);
 
     public Handler ToHandler() => new(Declared, Origin, method, scope => method.IsStatic ? null : scope.GetRequiredService(owner.Type))
     {

@@ -4,7 +4,7 @@ namespace Swim.Client.Handlers.Lookup;
 internal static class ContractWarnings
 {
     public static IEnumerable<string> Of(ClassHandler handler, ServiceClasses services) =>
-        handler.Contracts.SelectMany(contract => Of(handler, contract, services));
+        handler.Contracts.SelectMany(contract => Of(handler, contract, services)).Concat(InheritedSettings.WarningsOf(handler));
 
     private static IEnumerable<string> Of(ClassHandler handler, TaskMark contract, ServiceClasses services)
     {

@@ -95,7 +95,7 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         var ownNames = handlers.Where(one => one.Owner.Type == handler.Owner.Type && one.Method == handler.Method)
             .SelectMany(static one => one.Declared.Names);
         return new HandlerBinding(
-            handler.Settings.Renamed(hasName ? call.Task!.Name : handler.Declared.Name, hasName ? call.Task!.Names : ownNames),
+            handler.SettingsFor(call).Renamed(hasName ? call.Task!.Name : handler.Declared.Name, hasName ? call.Task!.Names : ownNames),
             inputs.HasNamesOf(call.Inputs) ? call.Inputs : inputs,
             !handler.Owner.IsRemote);
     }
@@ -114,7 +114,7 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         var mark = call.Mark ?? throw call.Unmarked();
         var sibling = handlers.FirstOrDefault(handler => handler.Mark.Method.HasSameMetadataDefinitionAs(mark.Method));
         var rival = handlers.FirstOrDefault(handler => HasNameOf(call, handler));
-        if (sibling is not null && !(call.Type.IsInterface && call.Type.IsAssignableTo(rival?.Owner.Type)))
+        if (sibling is not null && rival?.MayReach(call) != true && !(call.Type.IsInterface && call.Type.IsAssignableTo(rival?.Owner.Type)))
         {
             throw new ArgumentException(
                 $"{call} is not registered, and shares its [SwimTask] with {sibling.Origin}, which would run in its place. "

@@ -25,10 +25,12 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
         [.. all.Where(mark => mark.Method == all[0].Method || all[0].IsOnInterface).DistinctBy(static mark => mark.Task.Name)];
 
     /// <summary>Gives this mark with each setting taken from the first of <paramref name="all"/> that has its name and sets it.</summary>
-    public SwimTaskAttribute MergedWith(List<TaskMark> all, string? suffix = null)
+    /// <remarks>The attribute that a lambda has <paramref name="called"/>, or else this one, decides whether interfaces count.</remarks>
+    public SwimTaskAttribute MergedWith(List<TaskMark> all, string? suffix = null, TaskMark? called = null)
     {
-        var same = all.Select(static mark => mark.Task).Where(task => task.Name == Task.Name && HandlerRules.AreValid(task))
-            .Append(Task).ToList();
+        var skipsInterfaces = (called ?? this) is { IsOnInterface: false, Task.InheritInterfaceSettings: false };
+        var same = all.Where(mark => mark.Task.Name == Task.Name && HandlerRules.AreValid(mark.Task)).Append(this)
+            .Where(mark => !(skipsInterfaces && mark.IsOnInterface)).Select(static mark => mark.Task).ToList();
         var limited = all.Append(this).FirstOrDefault(mark => mark.Task.Name == Task.Name && mark.Task.HasLimit);
         var merged = new SwimTaskAttribute(WithSuffix(Task.Name, suffix))
         {

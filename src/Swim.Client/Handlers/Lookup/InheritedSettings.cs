@@ -1,0 +1,30 @@
+namespace Swim.Client.Handlers.Lookup;
+
+/// <summary>Reports the settings that a class inherits from an interface, because the attribute on the class doesn't show them.</summary>
+internal static class InheritedSettings
+{
+    public static IEnumerable<string> WarningsOf(ClassHandler handler)
+    {
+        var marks = handler.AllMarks.FindAll(mark => mark.Task.Name == handler.Mark.Task.Name);
+        if (marks is not [{ IsOnInterface: false, Task: { ExplicitInheritance: null, IsWorkflow: false } } own, ..]) yield break;
+        var seen = new HashSet<string>();
+        foreach (var mark in marks)
+        {
+            foreach (var (name, value, fallback) in SettingsOf(mark.Task))
+            {
+                if (!seen.Add(name) || !mark.IsOnInterface) continue;
+                yield return $"{TypeNames.Of(handler.Class, own.Method)} inherits {name} = {value} from "
+                    + $"{TypeNames.Of(mark.Method.DeclaringType!, mark.Method)} instead of the default ({fallback}). In the [SwimTask] of "
+                    + "the class, set InheritInterfaceSettings to true to confirm this, or to false to use the default.";
+            }
+        }
+    }
+
+    private static IEnumerable<(string Name, object Value, string Default)> SettingsOf(SwimTaskAttribute task)
+    {
+        if (task.HasAttempts) yield return (nameof(task.Attempts), task.Attempts, "15 for a job, 1 for a step");
+        if (!string.IsNullOrWhiteSpace(task.Timeout)) yield return (nameof(task.Timeout), task.Timeout, "30m for a job, 30s for a step");
+        if (!string.IsNullOrWhiteSpace(task.HeartbeatTimeout)) yield return (nameof(task.HeartbeatTimeout), task.HeartbeatTimeout, "none");
+        if (task.RetryInvalidArguments) yield return (nameof(task.RetryInvalidArguments), "true", "false");
+    }
+}
