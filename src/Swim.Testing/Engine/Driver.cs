@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Swim.Client.Chores;
 using Swim.Core.Contract;
 using Swim.Node.Calls;
@@ -25,14 +26,17 @@ internal sealed class Driver : IDisposable
     private readonly Calls _calls;
     private readonly ChoreTurns _chores;
     private readonly TimeSpan _patience;
+    private readonly ILogger _log;
     private volatile IReadOnlyList<NodeSight> _sights;
     private long? _graceFrom;
     private bool _isRestWanted;
+    private bool _hasReportedRetry;
 
     /// <summary>Starts the nodes, and returns when they are a cluster.</summary>
     public Driver(Setting setting)
     {
         _patience = setting.Test.HandlerPatience;
+        _log = setting.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.Testing");
         Reading = new ReadingRoom(setting.Node.Memory);
         _turns = new Turns(Post, _patience);
         Machines = new Machines(setting);
@@ -152,6 +156,12 @@ internal sealed class Driver : IDisposable
     private void Rest()
     {
         _sights = Machines.Look();
+        if (_resting.Count > 0 && !_hasReportedRetry && Pace.IsRetryBehindSchedule)
+        {
+            _hasReportedRetry = true;
+            TestClusterLog.RetryBehindSchedule(_log);
+        }
+
         foreach (var rest in _resting) rest.SetResult();
         _resting.Clear();
         _isRestWanted = false;

@@ -75,6 +75,11 @@ internal sealed class Pace : IObserver
     /// <summary>During an advance, the time to its start or to its end, whichever is nearer.</summary>
     public TimeSpan Depth => new(Math.Min(Ticks - _origin, _target - Ticks));
 
+    /// <summary>After settling, true if only the next occurrence of a schedule kept the clock from reaching a retry.</summary>
+    public bool IsRetryBehindSchedule => _finishesWork && !PassesTimers && _jumps.UntilTick is not null
+        && Math.Min(_workUntil, TicksAfter(_jumps.UntilTimer(TimeSpan.Zero)) - BeforeTimer.Ticks) is var limit
+        && limit > Ticks && _jumps.HasRetryWithin(new TimeSpan(limit - Ticks));
+
     /// <summary>The test has given the cluster something to do.</summary>
     public void OnNewWork()
     {

@@ -1,0 +1,12 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>The log events of the test cluster itself.</summary>
+internal static partial class TestClusterLog
+{
+    [LoggerMessage(2100, LogLevel.Warning,
+        "The test cluster settled with a retry pending, because its clock stops before the next occurrence of a schedule. "
+        + "To run the retry, call AdvanceAsync, await the job's result, or set SwimTestOptions.RetriesPassTimers to true")]
+    public static partial void RetryBehindSchedule(ILogger log);
+}
