@@ -25,6 +25,7 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
         // Whoever has an ID knows that the workflow was stored. An owner that may have worked alone is awaited, and none is left out.
         if (relay is { IsOfClient: true, Command: not (FindCommand or ScheduleCommand) })
             return hasOwnerAnswered && missing.All(copied.IsStoppedAndCopied) ? CannotTell(missing[0]) : null;
+        if (relay.IsOfClient && call.Settings.StrictLookups) return CannotTell(missing[0]);
         return missing.Where(owner => !IsDispensable(owner, hasOwnerAnswered)).ToList() is [var needed, ..] ? CannotTell(needed) : unknown;
     }
 

@@ -120,6 +120,9 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// <summary>True: until it is settled, the node opens the exchanges that this needs, and does not wait for their turn. Default false.</summary>
     public bool HastensSettling { get; init; }
 
+    /// <summary>True if a client is told that a key or schedule doesn't exist only when a majority of its owners agree.</summary>
+    internal bool StrictLookups { get; init; }
+
     /// <summary>True: the planner tells of each attempt and workflow that ends, for a trace. Default false.</summary>
     public bool TellsOfSpans { get; init; }
 }

@@ -104,6 +104,12 @@ public sealed record NodeOptions
     /// </summary>
     public bool WorkerBreaker { get; init; }
 
+    /// <summary>
+    /// Whether this node reports a key or schedule as not found only when a majority of its owners agree. Without that majority, calls
+    /// such as <c>FindAsync</c> then fail with <c>NO_REPLICA_REACHABLE</c>. The default, false, lets one of two members answer alone.
+    /// </summary>
+    public bool StrictLookups { get; init; }
+
     /// <summary>A YAML or JSON file with pools of worker processes that this node runs (docs/guide/workers.md). Default null: none.</summary>
     public string? PoolsFile { get; init; }
 
@@ -274,5 +280,6 @@ public sealed record NodeOptions
         MemoryBytes = Memory.Bytes,
         TicksOf = TicksOf,
         HastensSettling = IsRolledOut,
+        StrictLookups = StrictLookups,
     };
 }

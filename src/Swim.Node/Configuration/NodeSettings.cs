@@ -37,6 +37,8 @@ public static class NodeSettings
         Flag("allow-shell", "Lets shell:exec run commands on this node. If no node allows it, workflows with shell:exec are rejected.", (o, v) => o with { AllowShell = v }),
         Flag("worker-breaker", "Gives no tasks for a while to a worker whose attempts fail five times in a row.",
             (o, v) => o with { WorkerBreaker = v }),
+        Flag("strict-lookups", "Reports a key or schedule as not found only if a majority of its owners agree.",
+            (o, v) => o with { StrictLookups = v }),
         Text("pools", "FILE", "File with pools of worker processes that this node runs.", (o, v) => o with { PoolsFile = v }),
         Text("mcp-servers", "FILE", "File with MCP servers whose tools this node offers.", (o, v) => o with { McpServersFile = v }),
         Text("secrets", "DIR|env:PREFIX", "Where $SECRET[name] is found: files, or variables.", (o, v) => o with { Secrets = v }),
