@@ -107,6 +107,9 @@ public sealed class ReplicaCore : ReplicaView
     /// <summary>The disk has only the room that deleting needs, or more again. Meanwhile new workflows are refused.</summary>
     public void OnDiskShort(bool isShort) => Parts.Writes.Memory.IsDiskShort = isShort;
 
+    /// <summary>Sets <see cref="Readiness.IsSearchingForPeers"/>. Deferred work is planned at the next <see cref="OnPlacement"/>.</summary>
+    internal void SetSearchingForPeers(bool isSearching) => Replicator.Readiness.IsSearchingForPeers = isSearching;
+
     /// <summary>A probe of that member was answered after so long.</summary>
     public void OnRoundTrip(NodeId node, TimeSpan took) => Parts.Planner.Waiting.Offers.OnRoundTrip(node, took);
 

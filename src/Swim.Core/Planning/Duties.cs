@@ -18,6 +18,7 @@ internal sealed class Duties(
         var bucket = Buckets.BucketOf(workflow.Place);
         if (!call.PlansSomeOf(bucket, store.System.Level.Value) || !IsComplete(bucket)) return false;
         if (takeover.IsUnderWay(bucket) || refusals.IsInDoubt(workflow)) return false;
+        if (readiness.AwaitsMissingPeer) return false;
         if (store.System.Pause.IsOn && !IsEnding(store.Find(workflow))) return false;
         return store.System.Level.Value == 0 || store.Find(workflow) is not { } cells || call.Plans(cells);
     }

@@ -28,6 +28,12 @@ internal sealed class Readiness(ReplicaCall call)
     /// <summary>True when it may plan and write.</summary>
     public bool IsReady => HasExchangedAll && Clock.AcceptsWrites;
 
+    /// <summary>True after a restart, while the host is still looking for the other members.</summary>
+    public bool IsSearchingForPeers { get; set; }
+
+    /// <summary>True if a member that seems to be down may still be found. It may have finished work that looks open here.</summary>
+    public bool AwaitsMissingPeer => IsSearchingForPeers && call.Placement.OtherHolders.Any(call.Placement.IsDown);
+
     private bool HasExchangedAll => _started && _awaited.Count == 0;
 
     /// <summary>True when it may not write, since its clock is off or its stamps are refused.</summary>
@@ -60,6 +66,8 @@ internal sealed class Readiness(ReplicaCall call)
         if (peers.Count == 0) return;
         if (_awaited.Count == 0) _deadline = 0;
         _awaited.UnionWith(peers);
+        // The peers that a restarted node reached first may be as outdated as the node itself.
+        if (IsSearchingForPeers && HasExchanged) away = SlowMemberPatience;
         var patience = Math.Clamp(away.Ticks, call.Settings.ReadyTimeout.Ticks, SlowMemberPatience.Ticks);
         _deadline = Math.Max(_deadline, call.Now.Ticks + patience);
     }

@@ -32,6 +32,7 @@ internal sealed class MembershipLoop : IDisposable
     private readonly NodeLog _log;
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _roundTrips = new();
     private readonly Dictionary<long, TaskCompletionSource<ReadOnlyMemory<byte>?>> _requests = [];
+    private readonly List<Task> _pendingCalls = [];
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MembersSnapshot _members = MembersSnapshot.Empty;
     private volatile ImmutableSortedDictionary<NodeId, ulong> _removals = ImmutableSortedDictionary<NodeId, ulong>.Empty;
@@ -67,6 +68,9 @@ internal sealed class MembershipLoop : IDisposable
 
     /// <summary>Ends once <see cref="IsReady"/> is true.</summary>
     public Task Joined => _joined.Task;
+
+    /// <summary>True once another member has responded. It is read outside the loop, so it may lag briefly.</summary>
+    public bool HasReachedPeer => _core.HasJoined;
 
     /// <summary>Resolves the seeds.</summary>
     public required SeedNames Seeds { get; init; }
@@ -129,6 +133,13 @@ internal sealed class MembershipLoop : IDisposable
         _core.OnDiscovered(now, addresses, _outbox);
         Drain();
     }));
+
+    /// <summary>Waits for the calls that earlier inputs have started. Any later input sees their responses.</summary>
+    public async Task WaitForCallsAsync()
+    {
+        var pending = await LookAsync((_, _) => _pendingCalls.ToArray()).ConfigureAwait(false);
+        await Task.WhenAll(pending ?? []).ConfigureAwait(false);
+    }
 
     /// <inheritdoc cref="MembershipCore.Bootstrap"/>
     public void Bootstrap() => _loop.Post(now =>
@@ -254,7 +265,7 @@ internal sealed class MembershipLoop : IDisposable
         {
             case SetTimer timer: _loop.SetTimer(timer.Timer, timer.DueTicks); break;
             case SendDatagram datagram: _udp.Send(datagram.Host, datagram.UdpPort, datagram.Packet); break;
-            case SendPushPull call: _ = CallAsync(call); break;
+            case SendPushPull call: BeginCall(call); break;
             case SendStreamPing ping: _ = Faults.TryAsync("Pinging a member", () => PingAsync(ping)); break;
             case ListSeeds: _ = ListAsync(); break;
             case RemoveDropped dropped: Dropped?.Invoke(dropped); break;
@@ -331,6 +342,12 @@ internal sealed class MembershipLoop : IDisposable
     private void Complete(long request, ReadOnlyMemory<byte>? body)
     {
         if (_requests.Remove(request, out var waiting)) waiting.SetResult(body);
+    }
+
+    private void BeginCall(SendPushPull call)
+    {
+        _pendingCalls.RemoveAll(static pending => pending.IsCompleted);
+        _pendingCalls.Add(CallAsync(call));
     }
 
     private async Task CallAsync(SendPushPull call)

@@ -298,6 +298,13 @@ internal sealed class StateLoop : IDisposable
         _kernel.OnMembers(now, members);
     });
 
+    /// <summary>Resumes the planning that was deferred during the <see cref="PeerSearch"/>.</summary>
+    public void OnPeerSearchEnded(MembersSnapshot members) => Post(now =>
+    {
+        _replica.SetSearchingForPeers(false);
+        _kernel.OnMembers(now, members);
+    });
+
     public void OnRoundTrip(NodeId node, TimeSpan took) => _loop.TryPost(_ => _replica.OnRoundTrip(node, took));
 
     /// <summary>A frame of another node; waits for nothing, and drops it when too many wait.</summary>

@@ -34,4 +34,13 @@ internal sealed partial class DeploymentLog(ILogger logger)
 
     [LoggerMessage(1087, LogLevel.Information, "Discovery has no problem any more")]
     public partial void DiscoveryWorks();
+
+    [LoggerMessage(1089, LogLevel.Information,
+        "The node reached no other member after its restart, and continues alone. Jobs that others finished in its absence may run again")]
+    public partial void NoPeerFound();
+
+    [LoggerMessage(1090, LogLevel.Warning,
+        "The build is running this application to generate its OpenAPI document. Client calls during startup go to a temporary node, "
+        + "which runs no jobs and is then deleted. Skip calls that await a result if the entry assembly is GetDocument.Insider")]
+    public partial void UsingBuildNode();
 }

@@ -69,6 +69,7 @@ public sealed class NodeHost : IAsyncDisposable
     private DeploymentWatch _deployment = null!;
     private Task _watching = Task.CompletedTask;
     private Task _discovering = Task.CompletedTask;
+    private Task _searching = Task.CompletedTask;
     private NodeSecurity? _security;
     private bool _hadData;
     private int _isDataLost;
@@ -158,7 +159,7 @@ public sealed class NodeHost : IAsyncDisposable
         await faults.TryAsync("Closing the ports", () => _web.StopAsync(new CancellationTokenSource(2_000).Token)).ConfigureAwait(false);
         await faults.TryDisposeAsync("Stopping TLS", _security).ConfigureAwait(false);
         await faults.TryDisposeAsync("Closing the streams to peers", _peers).ConfigureAwait(false);
-        await Task.WhenAll(_discovering, _watching).ConfigureAwait(false);
+        await Task.WhenAll(_discovering, _searching, _watching).ConfigureAwait(false);
         // The directory is released after the ports, since a process that waits for it opens those at once.
         IDisposable[] owned = [_membership, _writer, _channels, _disk, _connectionFaults];
         foreach (var one in owned) faults.Try($"Closing {one.GetType().Name}", one.Dispose);
@@ -214,6 +215,7 @@ public sealed class NodeHost : IAsyncDisposable
         // Requests wait for the node until it has published itself: the ports must be known before.
         await _web.StartAsync(cancellation).ConfigureAwait(false);
         (GrpcPort, HttpPort) = WebHosting.PortsOf(_web);
+        replica.SetSearchingForPeers(identity.WasMember);
         StartLoops(identity, clusterId, udp, incidents);
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
         foreach (var offender in settings.Offenders) _log.Limits.SetAside(offender);
@@ -226,7 +228,10 @@ public sealed class NodeHost : IAsyncDisposable
             _discovering = Faults.TryAsync("Discovery", () => discovery.RunAsync(
                 _hadData && !_membership.HadLeft, () => Parts.Departure.HasLeft, () => Parts.State.WhyDegraded is not null,
                 _stopping.Token));
+        if (identity.WasMember) _searching = Faults.TryAsync("Searching for peers", SearchForPeersAsync);
     }
+
+    private Task SearchForPeersAsync() => new PeerSearch(_options, Id, _membership, _state, _log.Deployment).RunAsync(_stopping.Token);
 
     private void OnDeclaredLeft(ulong epoch)
     {

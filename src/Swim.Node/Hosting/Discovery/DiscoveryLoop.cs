@@ -22,6 +22,7 @@ internal sealed class DiscoveryLoop(
     private readonly string _scope = node.Discovery!.ScopeOf(node.Cluster);
     private readonly Renewals _renewals = new(node.Discovery!.Silence, node.Clock);
     private readonly RemovalGuard _guard = new(node.Discovery!.Silence, node.Clock);
+    private readonly TaskCompletionSource _firstRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile List<ListedMember> _called = [];
     private volatile string _whyNotJoined = DiscoveryAdvice.NotRead;
     private volatile string? _problem;
@@ -37,6 +38,12 @@ internal sealed class DiscoveryLoop(
 
     /// <summary>The members that renew their entries, in place of a platform's list of instances; null while that cannot be told.</summary>
     public SeedList? Running => _running;
+
+    /// <summary>Completes when the list has been read for the first time, and the calls to its members are queued.</summary>
+    public Task FirstRead => _firstRead.Task;
+
+    /// <summary>The listed addresses at which the node had not reached a member when it last read the list.</summary>
+    public IEnumerable<string> UnreachedAddresses => _called.Select(static entry => entry.Address);
 
     private bool ReachesMost
     {
@@ -147,7 +154,8 @@ internal sealed class DiscoveryLoop(
     private void Call(List<ListedMember> entries)
     {
         _called = entries;
-        membership.OnDiscovered([.. entries.Select(static entry => entry.Address)]);
+        membership.OnDiscovered([.. UnreachedAddresses]);
+        _firstRead.TrySetResult();
     }
 
     private void OnFailure(Exception fault)
