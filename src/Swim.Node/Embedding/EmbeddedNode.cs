@@ -53,6 +53,10 @@ internal sealed class EmbeddedNode(
     /// <summary>Null until the node has started; it may have stopped since.</summary>
     public NodeHost? Started => _starting is { IsCompletedSuccessfully: true } starting ? starting.Result : null;
 
+    /// <summary>The stand-in for this node while the build runs the application; otherwise null.</summary>
+    public BuildNode? Build =>
+        _isBuild ? LazyInitializer.EnsureInitialized(ref field, () => new(handlers, loggers, application.ApplicationStarted)) : null;
+
     public Task<IApiNode> Api => field ??= NodeParts.AsApiAsync(Parts);
 
     public string Cluster => Options.Cluster;
@@ -124,7 +128,7 @@ internal sealed class EmbeddedNode(
     // A client that was given another token is judged by that, at the port.
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions client, CancellationToken closed)
     {
-        if (_isBuild) return new NoNodeInvoker(NoNodeInvoker.InBuild);
+        if (Build is not null) return Build.InvokerFor(closed);
         if (server != _address) return null;
         var isOwn = _isClientAhead || Started?.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
         if (!isOwn) return null;
@@ -195,6 +199,7 @@ internal sealed class EmbeddedNode(
     // Not after an internal error or a failed disk: nothing more may be written then.
     public async ValueTask DisposeAsync()
     {
+        if (Build is not null) await Build.StopAsync().ConfigureAwait(false);
         await GiveUpWaitingAsync().ConfigureAwait(false);
         if (Running is { } node) await node.StopAsync().ConfigureAwait(false);
     }

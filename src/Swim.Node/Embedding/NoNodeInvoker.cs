@@ -5,8 +5,8 @@ namespace Swim.Node.Embedding;
 /// <summary>Fails each call as if no node listened. During a build, the node's port may be that of the running application.</summary>
 internal class NoNodeInvoker(string reason) : CallInvoker
 {
-    public const string InBuild = "The build runs this application to write its OpenAPI document, and starts no node. "
-        + "If the start of the application waits for this call, move the call into a BackgroundService.";
+    public const string InBuild = "The build runs this application to write its OpenAPI document, and starts no node "
+        + "for calls after startup. Skip this call if the entry assembly is GetDocument.Insider.";
 
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw Unavailable();

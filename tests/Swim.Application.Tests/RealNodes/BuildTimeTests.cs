@@ -5,6 +5,7 @@ using System.Reflection.Emit;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Swim.Cluster.Tests.OwnCode;
+using Swim.Node.Embedding;
 
 namespace Swim.Application.Tests.RealNodes;
 
@@ -35,6 +36,25 @@ public sealed class BuildTimeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
+    public async Task Calls_that_startup_awaits_go_to_a_temporary_node()
+    {
+        using var seed = new TcpListener(IPAddress.Loopback, 0);
+        seed.Start();
+        await using var app = await TestApp.NodeAsync(
+            static swim => swim.AddTasks<Mailer>().Services.AddSingleton<Journal>().AddHostedService<Seeder>(),
+            null, "Swim:Node:Tls=on", $"Swim:Node:Seeds={seed.LocalEndpoint}");
+        var temporary = app.Web.Services.GetRequiredService<EmbeddedNode>().Build!.Data!.FullName;
+
+        AssertNothingRuns(app);
+        await app.Web.StopAsync();
+
+        Assert.False(seed.Pending());
+        Assert.False(Directory.Exists(temporary));
+        Assert.Empty(Directory.GetFileSystemEntries(app.Web.Configuration.GetValue<string>("Swim:Node:Data")!));
+    }
+
+    [Fact]
     public async Task No_worker_connects()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
@@ -53,4 +73,15 @@ public sealed class BuildTimeTests : IDisposable
     private static void AssertNothingRuns(TestApp app) => Assert.Equal(
         [false, false],
         app.Web.Services.GetServices<IHostedService>().OfType<BackgroundService>().Select(static one => one.ExecuteTask is not null));
+
+    private sealed class Seeder(SwimClient client) : IHostedService
+    {
+        public async Task StartAsync(CancellationToken cancellationToken)
+        {
+            var job = await client.EnqueueAsync<Mailer>(m => m.Once(), new() { Key = "seed" }, cancellationToken);
+            Assert.Equal(job.Id, (await client.FindAsync("seed", cancel: cancellationToken))?.Id);
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
 }
