@@ -10,7 +10,8 @@ namespace Swim.Client;
 /// <summary>
 /// Makes calls to whichever server answers. A call goes to the server that answered last, and from there to each next one while the
 /// failure is the server's own; then, after a pause, around again, as long as the call has time and rounds left. One server is asked at
-/// a time. With a single server, <see cref="HedgingInterceptor"/> recovers from a lost response.
+/// a time. With a single server, <see cref="HedgingInterceptor"/> recovers from a lost response. The client of an embedded node
+/// returns to that node: see <see cref="Failback"/>.
 /// </summary>
 internal sealed class Caller : IDisposable
 {
@@ -19,6 +20,8 @@ internal sealed class Caller : IDisposable
     private readonly Backoff _backoff;
     private readonly ServerPool _pool;
     private readonly ILocalNodes? _local;
+    private readonly OutageLog[] _outages;
+    private readonly Failback _failback;
     private Stub? _stub;
 
     public Caller(SwimClientOptions options, ILoggerFactory loggers, ILocalNodes? local = null)
@@ -27,6 +30,8 @@ internal sealed class Caller : IDisposable
         _local = local;
         _backoff = new Backoff(options.BackoffMin, options.BackoffMax);
         Log = loggers.CreateLogger<SwimClient>();
+        _outages = [.. options.Servers.Select(server => new OutageLog(server, Log, options.Clock))];
+        _failback = new Failback(options.Clock);
         _pool = new ServerPool(options.Servers, Credential.Of(options), loggers)
         {
             OnClearText = options.OnClearText,
@@ -39,6 +44,9 @@ internal sealed class Caller : IDisposable
 
     /// <summary>The index of the server that the next call tries first.</summary>
     public int CurrentServer => _pool.Current;
+
+    // All nodes of a test cluster are in this process, and none is closer than another.
+    private bool HasOwnNode => _local is not (null or ISimulatedNodes) && _pool.IsInProcess(Failback.OwnServer);
 
     /// <summary><c>GetWorkflow</c>, with that long to answer beside the wait; page by page where it has more tasks than one answer takes.</summary>
     public async Task<Workflow> GetAsync(string workflowId, string @namespace, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel, string taskId = "")
@@ -104,13 +112,17 @@ internal sealed class Caller : IDisposable
         {
             SwimException? failure = null;
             var first = _pool.Current;
+            var isTrial = first != Failback.OwnServer && HasOwnNode && _failback.TryBeginTrial();
             for (var step = 0; step < _pool.Count && (step == 0 || budget.Left > TimeSpan.Zero); step++)
             {
-                var server = (first + step) % _pool.Count;
+                var server = isTrial ? Failback.ServerAt(step, first, _pool.Count) : (first + step) % _pool.Count;
+                var limit = TimeOfOneTry(round, wait);
+                // A trial that hangs must leave time for the server that works.
+                if (isTrial && step == 0) limit = TimeSpan.FromTicks(Math.Min(limit.Ticks, (budget.Left + wait).Ticks / 2));
                 try
                 {
                     var invoker = _pool.Count == 1 ? HedgedInvokerOf(server, wait) : _pool.InvokerOf(server);
-                    using var trying = Begin(call, invoker, budget.DeadlineWithin(TimeOfOneTry(round, wait)), cancel);
+                    using var trying = Begin(call, invoker, budget.DeadlineWithin(limit), cancel);
                     return Answered(server, await trying.ResponseAsync.ConfigureAwait(false));
                 }
                 catch (RpcException latest)
@@ -129,13 +141,13 @@ internal sealed class Caller : IDisposable
         }
     }
 
-    /// <summary>Calls the server that answered last and no other: for what is about that server itself.</summary>
+    /// <summary>Calls one server about itself: the embedded node if there is one, or else the server that answered last.</summary>
     /// <exception cref="SwimException">Refused, or not answered in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<T> CallOneAsync<T>(Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, TimeSpan wait, CancellationToken cancel)
         where T : class
     {
-        var server = _pool.Current;
+        var server = HasOwnNode ? Failback.OwnServer : _pool.Current;
         try
         {
             using var trying = Begin(call, HedgedInvokerOf(server, wait), DateTime.UtcNow + _options.CallTimeout + wait, cancel);
@@ -186,7 +198,10 @@ internal sealed class Caller : IDisposable
             throw StreamFailed(failure, server, cancel);
         }
 
-        var stream = new ServerStream<T>(begun, failure => StreamFailed(failure, server, cancel), _options.Clock);
+        var stream = new ServerStream<T>(begun, failure => StreamFailed(failure, server, cancel), _options.Clock)
+        {
+            OnMessage = _outages[server].OnResponse,
+        };
         try
         {
             await stream.AcceptedAsync(timeout, cancel).ConfigureAwait(false);
@@ -249,7 +264,20 @@ internal sealed class Caller : IDisposable
     private T Answered<T>(int server, T answer)
     {
         _pool.Prefer(server);
+        OnResponse(server);
         return answer;
+    }
+
+    private void OnResponse(int server)
+    {
+        _outages[server].OnResponse();
+        if (server == Failback.OwnServer) _failback.OnResponse();
+    }
+
+    private void OnFailure(int server, string code, Status status)
+    {
+        _outages[server].OnFailure(code, status);
+        if (server == Failback.OwnServer) _failback.OnFailure();
     }
 
     private SwimException StreamFailed(RpcException failure, int server, CancellationToken cancel)
@@ -265,7 +293,8 @@ internal sealed class Caller : IDisposable
         _pool.ThrowIfDisposed();
         cancel.ThrowIfCancellationRequested();
         var described = CallFailure.Describe(failure, names, _local?.WhyNoneAnswers);
-        if (CallFailure.IsOfThisServer(failure)) ClientLog.ServerFailed(Log, _pool.AddressOf(server), described.Code, failure.Status.Detail);
+        if (CallFailure.IsOfThisServer(failure)) OnFailure(server, described.Code, failure.Status);
+        else OnResponse(server);
         return described;
     }
 

@@ -21,6 +21,12 @@ internal static partial class ClientLog
         "{Server} has not responded to {Method}, so the request is sent again. If the server is only slow, increase ServerTimeout")]
     public static partial void SendingAgain(ILogger log, ServerAddress server, string method);
 
+    [LoggerMessage(2006, LogLevel.Information, "{Server} has recovered. Failed calls: {Failures}")]
+    public static partial void ServerRecovered(ILogger log, ServerAddress server, long failures);
+
+    [LoggerMessage(2007, LogLevel.Debug, "{Server} failed again: {Code}: {Detail}")]
+    public static partial void ServerFailedAgain(ILogger log, ServerAddress server, string code, string detail);
+
     [LoggerMessage(2009, LogLevel.Warning, "A flow may not do what it seems to: {Doubt}")]
     public static partial void DoubtfulFlow(ILogger log, string doubt);
 }

@@ -54,6 +54,12 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
         }
     }
 
+    /// <summary>True if that server is a node in this process.</summary>
+    public bool IsInProcess(int server)
+    {
+        lock (_lock) return !_isDisposed && InProcess?.Invoke(servers[server], _closed.Token) is not null;
+    }
+
     /// <summary>That server answered: it is asked first from now on.</summary>
     public void Prefer(int server) => Volatile.Write(ref _current, server);
 
@@ -89,7 +95,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
             InitialReconnectBackoff = TimeSpan.FromMilliseconds(200),
             MaxReconnectBackoff = TimeSpan.FromSeconds(1),
             MaxReceiveMessageSize = 64 * 1024 * 1024,
-            LoggerFactory = loggers,
+            LoggerFactory = new DebugLevelLoggers(loggers),
         });
         return new Channel(channel, credential is null ? channel.CreateCallInvoker() : channel.Intercept(credential.AddTo));
     }

@@ -16,6 +16,9 @@ internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<Rpc
     /// <summary>True when the server accepted the stream and kept it for a while, though it may have had nothing to tell.</summary>
     public bool HasStood => _accepted != 0 && clock.GetElapsedTime(_accepted) >= Standing;
 
+    /// <summary>Called for each message. Response headers alone don't show that the server works, since a rejection has them too.</summary>
+    public Action? OnMessage { get; init; }
+
     /// <summary>The last that was read.</summary>
     public T Current => call.ResponseStream.Current;
 
@@ -44,7 +47,9 @@ internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<Rpc
     {
         try
         {
-            return await call.ResponseStream.MoveNext(cancel).ConfigureAwait(false);
+            if (!await call.ResponseStream.MoveNext(cancel).ConfigureAwait(false)) return false;
+            OnMessage?.Invoke();
+            return true;
         }
         catch (RpcException failure)
         {

@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Client;
+
+/// <summary>Lowers the gRPC library's log entries to Debug. It logs every failed call, which the client retries or throws anyway.</summary>
+internal sealed class DebugLevelLoggers(ILoggerFactory loggers) : ILoggerFactory
+{
+    public ILogger CreateLogger(string categoryName) => new Logger(loggers.CreateLogger(categoryName));
+
+    public void AddProvider(ILoggerProvider provider) => loggers.AddProvider(provider);
+
+    public void Dispose()
+    {
+        // The application owns the wrapped factory.
+    }
+
+    private sealed class Logger(ILogger inner) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => inner.BeginScope(state);
+
+        public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(Lowered(logLevel));
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            inner.Log(Lowered(logLevel), eventId, state, exception, formatter);
+
+        private static LogLevel Lowered(LogLevel level) => level is > LogLevel.Debug and < LogLevel.Critical ? LogLevel.Debug : level;
+    }
+}
