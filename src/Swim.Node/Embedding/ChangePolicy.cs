@@ -3,6 +3,10 @@ using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Node.Http;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+using Swim.Node.Web;
+using Swim.Node.Web.Actions;
 
 namespace Swim.Node.Embedding;
 
@@ -12,6 +16,9 @@ namespace Swim.Node.Embedding;
 /// </summary>
 internal sealed class ChangePolicy(string name)
 {
+    // Enough for a bulk action. A user who may only read must not make the node parse a large document.
+    private const int DescribedBytesMax = 128 << 10;
+
     /// <exception cref="InvalidOperationException">The application has no policy of that name.</exception>
     public async Task<bool> AllowsAsync(HttpContext http)
     {
@@ -30,7 +37,27 @@ internal sealed class ChangePolicy(string name)
     public RequestDelegate Guard(RequestDelegate handle) => async http =>
     {
         if (!await AllowsAsync(http).ConfigureAwait(false))
+        {
+            if (http.Features.Get<ApiCall>() is { Rule.IsAudited: false } call) await DescribeActionAsync(call).ConfigureAwait(false);
             throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED", $"Changes need the policy '{name}'.");
+        }
+
         await handle(http).ConfigureAwait(false);
     };
+
+    // All dashboard actions share one route, so only the form can tell the audit trail what was attempted.
+    private static async Task DescribeActionAsync(ApiCall call)
+    {
+        call.RequireNamespace(RequestText.OrDefault(PageAddress.Of(call.Http.Request.Query)["namespace"]));
+        if (call.Http.Request.ContentLength is not <= DescribedBytesMax) return;
+        try
+        {
+            var form = await PostedForm.ReadAsync(call.Http).ConfigureAwait(false);
+            call.Subject = string.Join(' ', form.Targets.Select(static target => target.ToString()).Prepend(form["action"]));
+        }
+        catch (Exception failure) when (failure is HttpRefusal or IOException or OperationCanceledException)
+        {
+            // The request is still rejected and recorded, without a subject.
+        }
+    }
 }

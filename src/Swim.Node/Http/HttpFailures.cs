@@ -41,6 +41,8 @@ internal static class HttpFailures
         }
         catch (HttpRefusal refusal)
         {
+            // The audit trail reads it when the response starts.
+            context.Features.Set(refusal);
             return Problem.Of(refusal.Status, refusal.Code, refusal.Message);
         }
         catch (BadHttpRequestException failure) when (!context.Response.HasStarted)

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Swim.Core.Primitives;
+using Swim.Node.Http;
 
 namespace Swim.Node.Security.Access;
 
@@ -21,6 +22,8 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
     {
         if (hasBegun) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
         else if (call.Denied is { } denial) Refuse(call, denial);
+        else if (call.Http.Features.Get<HttpRefusal>() is { Status: StatusCodes.Status403Forbidden } refusal)
+            Refuse(call, Denial.Forbidden(refusal.Message));
     }
 
     /// <summary>Only counts it if the address has had too many.</summary>
