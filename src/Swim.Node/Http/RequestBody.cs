@@ -34,7 +34,8 @@ internal static class RequestBody
         }
 
         fields.Set(DocumentField, text);
-        fields.Set("format", format);
+        // The query may name a version of the body's format, such as yaml4.
+        if (!request.Query["format"].ToString().StartsWith(format, StringComparison.Ordinal)) fields.Set("format", format);
     }
 
     /// <summary>Refuses a body where none is looked at: what stands in it would else be lost silently.</summary>

@@ -26,7 +26,9 @@ internal sealed class RequestFields(IMessage message)
         var field = FieldOf(name);
         if (_given.TryGetValue(field.Name, out var before))
         {
-            if (!JsonNode.DeepEquals(before, value)) throw ApiErrors.Invalid($"{field.Name} is given twice, with different values.");
+            // One value can have several spellings, such as "5" in the query and 5 in the body.
+            if (!JsonNode.DeepEquals(before, value) && !Parse(field, before).Equals(Parse(field, value)))
+                throw ApiErrors.Invalid($"{field.Name} is given twice, with different values.");
             return;
         }
 
@@ -38,9 +40,14 @@ internal sealed class RequestFields(IMessage message)
             return;
         }
 
+        message.MergeFrom(Parse(field, value).ToByteArray());
+    }
+
+    private IMessage Parse(FieldDescriptor field, JsonNode? value)
+    {
         try
         {
-            message.MergeFrom(Parser.Parse(new JsonObject { [field.Name] = value?.DeepClone() }.ToJsonString(), message.Descriptor).ToByteArray());
+            return Parser.Parse(new JsonObject { [field.Name] = value?.DeepClone() }.ToJsonString(), message.Descriptor);
         }
         catch (InvalidProtocolBufferException)
         {
