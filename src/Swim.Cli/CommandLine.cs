@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using Swim.Cli.Backups;
 using Swim.Cli.Commands;
 using Swim.Cli.Dev;
@@ -24,7 +25,7 @@ public static class CommandLine
     {
         terminal = terminal with { Out = new GuardedWriter(terminal.Out), Error = new GuardedWriter(terminal.Error) };
         var root = Root(terminal);
-        var parsed = root.Parse([.. args.Select(word => Plain(word, root))], Parser);
+        var parsed = Parse(root, args);
         var faults = UsageFaults.In(parsed);
         if (faults.Count > 0)
         {
@@ -112,14 +113,25 @@ public static class CommandLine
         return root;
     }
 
+    // Only the chosen command's own switches are rewritten. Any other word may be a name, and so may every word after "--".
+    private static ParseResult Parse(RootCommand root, IReadOnlyList<string> args)
+    {
+        var parsed = root.Parse(args, Parser);
+        var words = args.TakeWhile(static word => word != "--").Select(word => Plain(word, parsed.CommandResult)).ToList();
+        words.AddRange(args.Skip(words.Count));
+        return words.SequenceEqual(args) ? parsed : root.Parse(words, Parser);
+    }
+
     // The parser knows --wait=true and --wait=false only; the yes of --wait=yes would be an argument to it.
-    private static string Plain(string word, Command root) =>
-        word.StartsWith("--", StringComparison.Ordinal) && word.Split('=', 2) is [var name, var value] && SettingText.TryReadSwitch(SettingText.Clean(value), out var isOn) && HasSwitch(root, name)
+    private static string Plain(string word, CommandResult command) =>
+        word.Split('=', 2) is [var name, var value] && HasSwitch(command, name)
+        && SettingText.TryReadSwitch(SettingText.Clean(value), out var isOn)
             ? $"{name}={(isOn ? "true" : "false")}"
             : word;
 
-    private static bool HasSwitch(Command command, string name) =>
-        command.Options.Any(option => option.Name == name && option.ValueType == typeof(bool)) || command.Subcommands.Any(sub => HasSwitch(sub, name));
+    private static bool HasSwitch(CommandResult result, string name) =>
+        result.Command.Options.Any(option => option.Name == name && option.ValueType == typeof(bool))
+        || (result.Parent is CommandResult parent && HasSwitch(parent, name));
 
     private sealed class PrintVersion : SynchronousCommandLineAction
     {

@@ -37,7 +37,7 @@ internal static class UsageFaults
     {
         var command = parsed.CommandResult.Command;
         var options = StrayOptions(parsed);
-        if (options.Count > 0) return options.ConvertAll(word => $"{PathOf(parsed)} has no option '{word}'.{Suggest(word, OptionsOf(parsed.CommandResult))}");
+        if (options.Count > 0) return options.ConvertAll(word => $"{PathOf(parsed)} has no option '{word}'.{AdviceOn(word, parsed)}");
         if (command.Subcommands.Count == 0 || parsed.Errors.Count == 0) return OfArguments(parsed);
         var commands = command.Subcommands.Where(static sub => !sub.Hidden).Select(static sub => sub.Name).ToList();
         return parsed.UnmatchedTokens is [var first, ..]
@@ -90,6 +90,12 @@ internal static class UsageFaults
         var inherited = command.Parent is CommandResult parent ? OptionsOf(parent) : [];
         return command.Command.Options.Where(static option => !option.Hidden).SelectMany(static option => option.Aliases.Append(option.Name)).Concat(inherited).Where(static name => name.StartsWith("--", StringComparison.Ordinal));
     }
+
+    private static string AdviceOn(string option, ParseResult parsed) => Suggest(option, OptionsOf(parsed.CommandResult)) switch
+    {
+        "" when parsed.CommandResult.Command.Arguments.Count > 0 => " If it is a name, put it after the options and '--'.",
+        var suggestion => suggestion,
+    };
 
     // Without the dashes, which all have in common.
     private static string Suggest(string word, IEnumerable<string> options) =>

@@ -60,7 +60,8 @@ internal sealed class GetCommand
         if (parsed.GetValue(_steps.One) is > 0 and var step)
         {
             var page = run.Client.ListStepsAsync(new() { Namespace = space, WorkflowId = id, Step = step }, limit);
-            run.Print((await run.AskAsync(page).ConfigureAwait(false)).Steps[0], MethodText.WriteStep);
+            var details = (await run.AskAsync(page).ConfigureAwait(false)).Steps[0];
+            run.Print(details, (writer, shown) => MethodText.WriteStep(writer, shown, space));
         }
         else if (parsed.GetValue(_input))
         {

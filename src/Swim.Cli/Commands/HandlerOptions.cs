@@ -25,13 +25,15 @@ internal sealed class HandlerOptions
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var given in parsed.GetValue(_headers) ?? [])
         {
-            // A value may have equals signs of its own, so 'name: a=b' must not pass as the name 'name: a'.
-            if (given.Split('=', 2) is not [var name, var value] || name.Trim().Length == 0
-                || name.Contains(": ", StringComparison.Ordinal))
-                throw new BadInputException($"--header '{given}' needs NAME=VALUE, such as tenant=acme.");
-            headers[name.Trim()] = value;
+            foreach (var (name, value) in JsonPairs.Read(given) ?? [PairOf(given)]) headers[name] = value;
         }
 
         return headers;
     }
+
+    // A value may have equals signs of its own, so 'name: a=b' must not pass as the name 'name: a'.
+    private static (string Name, string Value) PairOf(string given) =>
+        given.Split('=', 2) is [var name, var value] && name.Trim().Length > 0 && !name.Contains(": ", StringComparison.Ordinal)
+            ? (name.Trim(), value)
+            : throw new BadInputException($"--header '{given}' needs NAME=VALUE, such as tenant=acme.");
 }

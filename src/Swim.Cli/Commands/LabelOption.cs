@@ -12,18 +12,24 @@ internal static class LabelOption
     public static Dictionary<string, string> Read(string[]? given)
     {
         var labels = new Dictionary<string, string>();
-        foreach (var pair in (given ?? []).Select(static label => Checked(label).Split('=', 2)))
+        foreach (var pair in (given ?? []).SelectMany(Checked).Select(static label => label.Split('=', 2)))
             labels[pair[0]] = pair.Length == 2 ? pair[1] : throw new BadInputException($"--label '{pair[0]}' needs NAME=VALUE.");
         return labels;
     }
 
-    /// <summary>Refuses a name that no label can have, and several labels in one option.</summary>
-    public static string Checked(string label)
+    /// <summary>Returns the labels in one option. Rejects an invalid name, and text that looks like a comma-separated list.</summary>
+    public static IEnumerable<string> Checked(string label)
     {
+        if (JsonPairs.Read(label) is { } pairs && pairs.TrueForAll(static pair => RunLabels.IsName(pair.Name)))
+            return pairs.Select(static pair => $"{pair.Name}={pair.Value}");
         if (label.Split(',').Skip(1).Any(static part => part.Split('=') is [var name, _, ..] && RunLabels.IsName(name.Trim())))
-            throw new BadInputException($"--label '{label}' has several labels: repeat --label for each.");
+        {
+            throw new BadInputException(
+                $"--label '{label}' has several labels: repeat --label for each. If it is one label, write {{\"NAME\":\"VALUE\"}}.");
+        }
+
         return RunLabels.IsName(label.Split('=')[0])
-            ? label
+            ? [label]
             : throw new BadInputException($"--label '{label}' needs NAME=VALUE, with a name of letters, digits and _-./");
     }
 }

@@ -38,6 +38,9 @@ internal sealed class NodeArgument
     private static Member MemberOf(string given, IReadOnlyCollection<Member> members)
     {
         var member = NamedMember.Of(given, members);
-        return member.State is MemberState.Alive or MemberState.Suspect ? member : throw new BadInputException($"Member {given} is {StateWord.Of(member.State)}. Start it again, or take it out with 'swim remove {given}'.");
+        if (member.State is MemberState.Alive or MemberState.Suspect) return member;
+        var word = ShellText.Argument(given) == given ? given : member.NodeId;
+        throw new BadInputException(
+            $"Member {given} is {StateWord.Of(member.State)}. Start it again, or take it out with 'swim remove {word}'.");
     }
 }

@@ -58,7 +58,7 @@ internal sealed class WorkflowFilter
         foreach (var option in new Option[] { _states, _activities, _name, _id, _key, _labels, _error, _since, _until, _space })
         {
             if (parsed.GetResult(option) is { Implicit: false, Tokens: var given }
-                && (given.Count == 0 || given.Any(static token => string.IsNullOrWhiteSpace(token.Value.Replace(',', ' ')))))
+                && (given.Count == 0 || given.Any(token => IsEmpty(option, token.Value))))
                 throw new BadInputException($"{option.Name} is empty, so nothing was done. Give it a value, or leave it out.");
         }
     }
@@ -70,6 +70,10 @@ internal sealed class WorkflowFilter
         throw new BadInputException($"--since {parsed.GetValue(_since)} is later than --until {parsed.GetValue(_until)}: swap them.");
     }
 
+    // Spaces and commas are valid in these names, and are matched exactly.
+    private bool IsEmpty(Option option, string value) =>
+        option == _key || option == _name || option == _space ? value.Length == 0 : string.IsNullOrWhiteSpace(value.Replace(',', ' '));
+
     private ListWorkflowsRequest Read(ParseResult parsed, TimeProvider clock) => new()
     {
         Namespace = parsed.GetValue(_space),
@@ -79,7 +83,7 @@ internal sealed class WorkflowFilter
         Activities = { Listed(parsed, _activities).Select(ActivityOf).Distinct() },
         Key = parsed.GetValue(_key) ?? "",
         Paused = parsed.GetValue(_paused),
-        Labels = { (parsed.GetValue(_labels) ?? []).Select(LabelOption.Checked) },
+        Labels = { (parsed.GetValue(_labels) ?? []).SelectMany(LabelOption.Checked) },
         Error = parsed.GetValue(_error) ?? "",
         SinceUnixMs = TimeOf(parsed, _since, clock),
         UntilUnixMs = TimeOf(parsed, _until, clock),

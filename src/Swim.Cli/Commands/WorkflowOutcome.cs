@@ -35,7 +35,7 @@ internal static class WorkflowOutcome
         }
         catch (Exception fault) when (fault is OperationCanceledException or SwimException { Status: not StatusCode.NotFound })
         {
-            var space = @namespace.Length == 0 ? "" : $" --namespace {@namespace}";
+            var space = ShellText.NamespaceOption(@namespace);
             await run.Terminal.Error.WriteLineAsync(
                 Printable.Line($"The workflow continues. To follow it again: swim watch {workflowId}{space}{run.SameServers}")).ConfigureAwait(false);
             throw;

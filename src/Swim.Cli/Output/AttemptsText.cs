@@ -13,7 +13,10 @@ internal static class AttemptsText
     {
         var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed && task.Attempts.FirstOrDefault() is { } last && HasWritten(last)).ToList();
         foreach (var task in failed.Take(TasksShownMax)) WriteStreams(writer, task.Id, task.Attempts[0], LinesShownMax);
-        if (failed.Count > TasksShownMax) writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{failed.Count - TasksShownMax} more failed tasks have output: swim get {workflow.WorkflowId} --task TASK"));
+        if (failed.Count <= TasksShownMax) return;
+        var command = Printable.Line($"swim get {workflow.WorkflowId}{ShellText.NamespaceOption(workflow.Namespace)} --task TASK");
+        writer.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"{failed.Count - TasksShownMax} more failed tasks have output: {command}"));
     }
 
     /// <summary>All attempts of one task, the first to run first, with all that is kept of each.</summary>

@@ -13,7 +13,7 @@ internal static class MethodText
     public static void Write(TextWriter writer, Workflow workflow)
     {
         var method = workflow.Method;
-        if (method.Steps.Count > 0) WriteTable(writer, method.Steps);
+        if (method.Steps.Count > 0) WriteTable(writer, method.Steps, workflow.Namespace);
         else if (method.Status.StepCount > 0) writer.WriteLine("No step matches.");
         if (method.Next > 0) writer.WriteLine(Invariant($"More steps follow: use --from {method.Next}, --limit, --open or --failed."));
         WriteStatus(writer, method.Status);
@@ -21,9 +21,9 @@ internal static class MethodText
     }
 
     /// <summary>Writes one step with its whole values.</summary>
-    public static void WriteStep(TextWriter writer, StepDetails step)
+    public static void WriteStep(TextWriter writer, StepDetails step, string space)
     {
-        WriteTable(writer, [step]);
+        WriteTable(writer, [step], space);
         if (step.Arguments is { } arguments) writer.WriteLine(Printable.Line($"arguments {arguments.Json}"));
         if (step.Result is { } result) writer.WriteLine(Printable.Line($"result {result.Json}"));
         if (step.Error is { } error) WriteError(writer, "error", error.Code, error.Message);
@@ -32,7 +32,7 @@ internal static class MethodText
     public static string CountsOf(GetWorkflowStatusResponse status) =>
         Invariant($"{status.StepCount - status.OpenStepCount} of {status.StepCount} steps ended");
 
-    private static void WriteTable(TextWriter writer, IReadOnlyList<StepDetails> steps)
+    private static void WriteTable(TextWriter writer, IReadOnlyList<StepDetails> steps, string space)
     {
         var table = new TextTable("STEP", "STATE", "ATTEMPT", "BEGAN", "TIME", "SOURCE", "CALL");
         foreach (var step in steps)
@@ -48,8 +48,9 @@ internal static class MethodText
         }
 
         table.WriteTo(writer);
+        var option = ShellText.NamespaceOption(space);
         foreach (var step in steps.Where(StepWords.HasParts))
-            writer.WriteLine(Printable.Line(Invariant($"inside step {step.Step}: swim get {step.ChildId}")));
+            writer.WriteLine(Printable.Line(Invariant($"inside step {step.Step}: swim get {step.ChildId}{option}")));
     }
 
     private static string CallOf(StepDetails step)

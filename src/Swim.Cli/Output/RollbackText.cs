@@ -15,7 +15,8 @@ internal static class RollbackText
         if (rollback.Effects.Count > 0) table.WriteTo(writer);
         writer.WriteLine(CountsOf(rollback));
         if (rollback.Failed == 0) return;
-        writer.WriteLine($"ROLLBACK_FAILED: try again with 'swim retry {workflow.WorkflowId}', or settle it by hand and use 'swim waive'");
+        var command = Printable.Line($"swim retry {workflow.WorkflowId}{ShellText.NamespaceOption(workflow.Namespace)}");
+        writer.WriteLine($"ROLLBACK_FAILED: try again with '{command}', or settle it by hand and use 'swim waive'");
     }
 
     public static string CountsOf(Rollback? rollback) => rollback is null

@@ -83,7 +83,7 @@ public static class WorkflowText
     {
         AttemptsText.WriteEnds(writer, workflow);
         foreach (var task in workflow.Tasks.Where(static task => task.ChildId.Length > 0))
-            writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}"));
+            writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}{ShellText.NamespaceOption(workflow.Namespace)}"));
         RollbackText.Write(writer, workflow);
         writer.WriteLine(Outcome(workflow, counted));
         var why = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";

@@ -8,6 +8,9 @@ namespace Swim.Node.Api;
 /// <summary>One HTTP request to a method of the API: gathers the request message, and hands it to the service.</summary>
 internal sealed class HttpExchange(HttpContext http, HttpOperation operation, ApiMethod method, Task<IApiNode> parts)
 {
+    // A path can't carry the names "." and "..", and some proxies decode %2F. This segment defers to the query, if that has the field.
+    private const string Placeholder = "-";
+
     public HttpContext Http => http;
 
     public IMessage Request { get; } = method.Descriptor.InputType.Parser.ParseFrom(ByteString.Empty);
@@ -20,10 +23,11 @@ internal sealed class HttpExchange(HttpContext http, HttpOperation operation, Ap
         if (resumeToken is not null) fields.SetText(ResumeToken, [resumeToken]);
         if (NamespaceRouting.FoundIn(http) is { } space && Request.Descriptor.FindFieldByName("namespace") is not null)
             fields.Set("namespace", space);
-        foreach (var (name, value) in http.Request.RouteValues)
+        foreach (var name in http.Request.RouteValues.Keys)
         {
             // An application that serves these routes below its own may have further parameters.
-            if (operation.Pattern.Contains($"{{{name}}}", StringComparison.Ordinal)) fields.SetText(name, [value as string]);
+            if (PathSegments.ValueOf(http.Request, operation.Pattern, name) is not { } value) continue;
+            if (value != Placeholder || http.Request.Query[name] is not [{ Length: > 0 }]) fields.SetText(name, [value]);
         }
 
         foreach (var (name, values) in http.Request.Query)

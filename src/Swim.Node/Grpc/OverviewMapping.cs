@@ -1,4 +1,6 @@
 using Swim.Core.Contract;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
 using Swim.Node.Serving;
 using Swim.V1;
@@ -16,9 +18,10 @@ internal static class OverviewMapping
     {
         if (request is { Concern: RunConcern.Unspecified, NamePart: "", FailedTool: "", FailedCode: "" }) return null;
         if (!Enum.IsDefined(request.Concern)) throw ApiErrors.Invalid($"concern: {(int)request.Concern} is no value of RunConcern.");
-        RequestText.Check("name_part", request.NamePart);
-        RequestText.Check("failed_tool", request.FailedTool);
-        RequestText.Check("failed_code", request.FailedCode);
+        // Workflow names, tools and error codes are limited in characters, not bytes, and each must be searchable.
+        if (request.NamePart.Length > WorkflowLimits.NameLengthMax) RequestText.Check("name_part", request.NamePart);
+        if (!WorkerTool.Is(request.FailedTool)) RequestText.Check("failed_tool", request.FailedTool);
+        if (request.FailedCode.Length > ToolOutcome.CodeLengthMax) RequestText.Check("failed_code", request.FailedCode);
         return new RunFocus(BitOf(request.Concern), request.NamePart, request.FailedTool, request.FailedCode);
     }
 

@@ -18,8 +18,7 @@ internal sealed record HttpRoute : HttpOperation
     public string[] Methods => Method == HttpMethods.Get ? [HttpMethods.Get, HttpMethods.Head] : [Method];
 
     /// <summary>What stands before <paramref name="route"/> in the request's path: nothing on the node's own port.</summary>
-    public static string BaseOf(HttpRequest request, string route) =>
-        (request.PathBase + request.Path).ToString().TrimEnd('/')[..^route.Length];
+    public static string BaseOf(HttpRequest request, string route) => PathSegments.Escaped(request)[..^route.Length];
 
     /// <summary>Serves it on the node's own port, where the gate finds the rule at the endpoint.</summary>
     public void Map(IEndpointRouteBuilder web) =>

@@ -29,18 +29,19 @@ internal sealed class NamespaceRouting(NamespaceRules rules)
     {
         Handle = context =>
         {
-            context.Items[Key] = rules.All.Select(rule => Find(rule, context.Request)).FirstOrDefault(static name => name is [_, ..]);
+            context.Items[Key] = rules.All.Select(rule => Find(rule, context.Request, route.Pattern))
+                .FirstOrDefault(static name => name is [_, ..]);
             return route.Handle(context);
         },
     };
 
-    private static string? Find((string Kind, string Value) rule, HttpRequest request) => rule.Kind switch
+    private static string? Find((string Kind, string Value) rule, HttpRequest request, string pattern) => rule.Kind switch
     {
         "host" => request.Host.Host.TrimEnd('.').ToLowerInvariant() is var host
             && host.EndsWith("." + rule.Value, StringComparison.OrdinalIgnoreCase)
             ? host[..^(rule.Value.Length + 1)].Split('.')[^1]
             : null,
-        "path" => request.RouteValues[Key] as string,
+        "path" => PathSegments.ValueOf(request, $"{{{Key}}}{pattern}", Key),
         "header" => request.Headers[rule.Value.Length == 0 ? AffinityHeader : rule.Value],
         _ => rule.Value,
     };

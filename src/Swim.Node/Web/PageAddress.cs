@@ -24,7 +24,7 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
     public PageAddress Plain => Without("do", "on", "done", "count");
 
     public static PageAddress Of(IQueryCollection query) => query.Aggregate(
-        new PageAddress(None), static (address, field) => address.With(field.Key.ToLowerInvariant(), field.Value[^1]?.Trim() ?? ""));
+        new PageAddress(None), static (address, field) => address.WithInput(field.Key.ToLowerInvariant(), field.Value[^1] ?? ""));
 
     /// <summary>An empty value takes the field out.</summary>
     public PageAddress With(string name, string value) => new(value.Length == 0 ? fields.Remove(name) : fields.SetItem(name, value));
@@ -41,4 +41,12 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
 
     public override string ToString() =>
         "?" + string.Join('&', fields.Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}"));
+
+    // Some names can begin or end with spaces, and trimming one would select a different object.
+    private PageAddress WithInput(string name, string value) => With(name, name switch
+    {
+        "namespace" or "key" or "on" or "code" or "q" => value,
+        "label" when value.Contains('=', StringComparison.Ordinal) => value.TrimStart(),
+        _ => value.Trim(),
+    });
 }

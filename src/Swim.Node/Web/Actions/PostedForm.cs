@@ -16,7 +16,7 @@ internal sealed class PostedForm(IFormCollection fields)
     /// <summary>Made with the form, so that sending it twice does no more than sending it once.</summary>
     public string RequestId => this["request"];
 
-    public IReadOnlyList<Target> Targets => [.. fields["target"].Distinct().Select(static text => Target.Read(text ?? ""))];
+    public IReadOnlyList<Target> Targets => [.. fields["target"].Distinct().Select(text => TargetOf(text ?? ""))];
 
     public static async Task<PostedForm> ReadAsync(HttpContext http)
     {
@@ -35,6 +35,12 @@ internal sealed class PostedForm(IFormCollection fields)
             throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The form cannot be read: {fault.Message}");
         }
     }
+
+    // Only a run has parts. A colon in the name of a schedule or member belongs to that name.
+    private Target TargetOf(string text) =>
+        PageAction.Find(this["action"]) is { } action && (action.IsForSchedule || action == PageAction.RemoveMember)
+            ? new Target(text)
+            : Target.Read(text);
 }
 
 /// <summary>What an action is done to: a run or a schedule, and maybe one task or event of that run.</summary>

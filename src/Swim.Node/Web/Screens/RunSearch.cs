@@ -37,6 +37,8 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     public static async Task<RunSearch> OfAsync(Visit visit)
     {
         var (request, text) = (RequestOf(visit), visit.Address["q"]);
+        // Spaces around pasted text are ignored, unless a key has exactly those spaces.
+        if (text != text.Trim() && !await IsKeyAsync(visit, text).ConfigureAwait(false)) text = text.Trim();
         if (text.Length == 0) return new RunSearch(visit, request);
         if (await IdOfAsync(visit, text).ConfigureAwait(false) is { } id) request.IdPrefix = id;
         else request.NamePart = text;
@@ -93,6 +95,13 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
 
     private static RpcException Unknown(string field, string given, IEnumerable<string> known) =>
         ApiErrors.Invalid($"{field} cannot be '{given}': use {string.Join(", ", known)}.");
+
+    private static async Task<bool> IsKeyAsync(Visit visit, string text)
+    {
+        if (await IdOfAsync(visit, text).ConfigureAwait(false) is not null) return true;
+        var listing = visit.Visitor.Workflows.ListWorkflowsAsync(new() { Namespace = visit.Namespace, Key = text, PageSize = 1 });
+        return (await Answer.OfAsync(listing).ConfigureAwait(false)).Value?.Workflows is [var run] && run.Key == text;
+    }
 
     // A key comes first, then the beginning of an ID. Null where the text is neither.
     private static async Task<string?> IdOfAsync(Visit visit, string text)

@@ -1,0 +1,19 @@
+namespace Swim.Cli.Output;
+
+/// <summary>Writes names into suggested commands, so that pasting one into a POSIX shell acts on the same object.</summary>
+internal static class ShellText
+{
+    /// <summary>Returns the option with a leading space, or nothing for the default namespace.</summary>
+    public static string NamespaceOption(string name) =>
+        name is "" or "default" ? "" : $" --namespace{(LooksLikeOption(name) ? '=' : ' ')}{Quoted(name)}";
+
+    /// <summary>Returns a command's last argument together with its options, which have a leading space.</summary>
+    public static string Argument(string name, string options = "") =>
+        LooksLikeOption(name) ? $"{options} -- {Quoted(name)}".TrimStart() : Quoted(name) + options;
+
+    private static bool LooksLikeOption(string name) => name is ['-' or '/', ..];
+
+    private static string Quoted(string name) => name.All(static unit => char.IsLetterOrDigit(unit) || unit is '_' or '-' or '.' or ':')
+        ? name
+        : $"'{name.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}
