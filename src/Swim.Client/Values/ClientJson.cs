@@ -24,7 +24,7 @@ internal sealed class ClientJson(JsonSerializerOptions? chosen, ILogger log)
     public ValueJson With(JsonSerializerOptions options) => _byOptions.GetValue(options, given =>
     {
         if (!given.IsReadOnly) given.MakeReadOnly(populateMissingResolver: true);
-        return new ValueJson(given, log);
+        return new ValueJson(given, log) { RejectsLostData = true };
     });
 
     public string Write(object? value, Type type) => Chosen is { } options

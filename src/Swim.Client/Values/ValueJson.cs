@@ -10,8 +10,12 @@ namespace Swim.Client.Values;
 /// <summary>Writes values as the application's options say, and reads them so that they arrive as they left.</summary>
 internal sealed class ValueJson
 {
+    [ThreadStatic]
+    private static bool _hasLostData;
+
     private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Type, Type?> _unreadable = new();
+    private readonly JsonSerializerOptions _plain;
     private readonly JsonSerializerOptions _writing;
     private readonly JsonSerializerOptions _reading;
     private readonly ILogger _log;
@@ -20,7 +24,12 @@ internal sealed class ValueJson
     public ValueJson(JsonSerializerOptions given, ILogger log)
     {
         (Options, _log) = (given, log);
-        _writing = new(given) { TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new WriteRules(Warn).Apply) };
+        _plain = given = WithConverters(given);
+        _writing = new(given)
+        {
+            TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new WriteRules(Warn).Apply)
+                .WithAddedModifier(contract => LostData.Watch(contract, _plain, OnLostData)),
+        };
         _reading = new(given)
         {
             TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new ReadRules(given, Warn).Apply),
@@ -36,18 +45,29 @@ internal sealed class ValueJson
     /// <summary>As they were given.</summary>
     public JsonSerializerOptions Options { get; }
 
+    /// <summary>Gets a value indicating whether <see cref="Write"/> throws for <see cref="LostData"/>, in addition to warning.</summary>
+    public bool RejectsLostData { get; init; }
+
+    private JsonSerializerOptions Rejecting => field ??= LostData.Rejecting(_plain);
+
     /// <summary>A read-only copy of the options of handlers, with what they need besides.</summary>
     public static JsonSerializerOptions Complete(JsonSerializerOptions given)
     {
         var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
         var resolver = JsonTypeInfoResolver.Combine(given.TypeInfoResolver, reflection).WithAddedModifier(LetParametersBeMissing);
-        // It comes last, so that a converter of the application goes before it.
-        var json = new JsonSerializerOptions(given) { TypeInfoResolver = resolver, Converters = { new BigIntegerConverter() } };
+        var json = WithConverters(new JsonSerializerOptions(given) { TypeInfoResolver = resolver });
         json.MakeReadOnly();
         return json;
     }
 
-    public string Write(object? value, Type type) => TextOf(JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type)));
+    public string Write(object? value, Type type)
+    {
+        _hasLostData = false;
+        var written = JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type));
+        // The second pass skips computed properties, whose data is never read back.
+        if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, Rejecting);
+        return TextOf(written);
+    }
 
     /// <summary>Tells whether a value is short as JSON, and is written without code of the application that might fail.</summary>
     public bool IsSmallScalar(object value, Type type) =>
@@ -99,6 +119,24 @@ internal sealed class ValueJson
     public void WarnOfFlow(string doubt)
     {
         if (!_told.ContainsKey(doubt) && _told.TryAdd(doubt, true)) ClientLog.DoubtfulFlow(_log, doubt);
+    }
+
+    private void OnLostData(string loss)
+    {
+        Warn(loss);
+        _hasLostData = true;
+    }
+
+    // These come last, so that the application's converters take precedence.
+    private static JsonSerializerOptions WithConverters(JsonSerializerOptions given)
+    {
+        if (given.Converters.OfType<NewtonsoftTokens>().Any()) return given;
+        var json = new JsonSerializerOptions(given)
+        {
+            Converters = { new BigIntegerConverter(), new StringBuilderConverter(), new NewtonsoftTokens() },
+        };
+        json.MakeReadOnly();
+        return json;
     }
 
     private static void LetParametersBeMissing(JsonTypeInfo contract)

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Specialized;
+using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
@@ -20,14 +21,23 @@ internal sealed class WriteRules(Action<string> warn)
         contract.OnSerialized += static _ => WriteTrail.Leave();
         if (isObject) contract.OnSerializing += value => WrittenObjects.Note(value, contract);
         if (isObject && !type.IsSealed) contract.OnSerializing += value => WarnOfDerived(type, value.GetType());
-        if (!isObject && LossOf(type) is { } loss) contract.OnSerializing += _ => warn(loss);
+        if ((isObject ? IgnoredAttributeIn(contract) : LossOf(type)) is { } loss) contract.OnSerializing += _ => warn(loss);
     }
+
+    private static string? IgnoredAttributeIn(JsonTypeInfo contract) => contract.Properties
+        .Where(static property => property.Get is not null).Select(static property => property.AttributeProvider).OfType<MemberInfo>()
+        .Where(static member => LostData.HasAttribute(member, "Newtonsoft.Json.JsonIgnoreAttribute"))
+        .Select(member => $"{contract.Type.Name}.{member.Name} is stored although it has [JsonIgnore] from Newtonsoft.Json. "
+            + "Use the attribute from System.Text.Json.")
+        .FirstOrDefault();
 
     private static string? LossOf(Type collection)
     {
         var isOrdered = collection == typeof(OrderedDictionary)
             || (collection.IsGenericType && collection.GetGenericTypeDefinition() == typeof(OrderedDictionary<,>));
         if (isOrdered) return "An OrderedDictionary loses its order, since nodes sort names. Use a list of pairs.";
+        if (collection.GetInterfaces().Append(collection).Any(static type => type.Name == typeof(IGrouping<,>).Name))
+            return "The Key of a grouping is left out, since only its elements are written. Use a dictionary.";
         var own = collection.GetProperties().FirstOrDefault(static property => property.CanWrite && property.GetIndexParameters() is []
             && property.DeclaringType!.Namespace?.Split('.')[0] is not ("System" or "Microsoft" or "Google"));
         return own is null ? null

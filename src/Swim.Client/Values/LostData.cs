@@ -1,0 +1,107 @@
+using System.Collections;
+using System.Collections.Specialized;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Swim.Client.Values;
+
+/// <summary>Detects values that System.Text.Json writes without an error, but also without their data.</summary>
+internal static class LostData
+{
+    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+
+    /// <summary>Makes the contract call <paramref name="report"/> with an explanation for each such value that it writes.</summary>
+    public static void Watch(JsonTypeInfo contract, JsonSerializerOptions plain, Action<string> report)
+    {
+        if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(contract.Type) is not null) return;
+        var name = contract.Type.Name;
+        if (contract.Kind != JsonTypeInfoKind.Object)
+        {
+            var losesValues = contract.Kind == JsonTypeInfoKind.Enumerable && TypeAndBases(contract.Type)
+                .Any(static type => type == typeof(NameObjectCollectionBase) || type.FullName == "System.Xml.XmlNode");
+            if (!losesValues) return;
+            contract.OnSerializing += value =>
+            {
+                if (value is not ICollection { Count: 0 }) report($"{name} is written without its values. Use a dictionary or a string.");
+            };
+        }
+        else if (UnwrittenFields(contract) is { Count: > 0 } fields)
+        {
+            contract.OnSerializing += value =>
+            {
+                if (value.GetType() != contract.Type) return;
+                if (FindLost(plain.GetTypeInfo(contract.Type), fields, value) is not { } lost) return;
+                report($"{name} would lose the data in its non-public member '{lost.Name.TrimStart('<').Split('>')[0]}'. Mark that "
+                    + "member with [JsonInclude] or [JsonIgnore] from System.Text.Json, or add a JSON converter for the type.");
+            };
+        }
+    }
+
+    /// <summary>Returns options that throw <see cref="ArgumentException"/> for such a value, unless no reader would use it.</summary>
+    public static JsonSerializerOptions Rejecting(JsonSerializerOptions options) => new(options)
+    {
+        TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(contract =>
+        {
+            Watch(contract, options, static loss => throw new ArgumentException(loss));
+            if (contract.Kind != JsonTypeInfoKind.Object) return;
+            var restored = new ReadOnlyMembers(options.GetTypeInfo(contract.Type)).Places;
+            foreach (var property in contract.Properties)
+            {
+                if (property is { Set: null, AssociatedParameter: null } && !restored.ContainsKey(property.Name))
+                    property.ShouldSerialize = static (_, _) => false;
+            }
+        }),
+    };
+
+    public static bool HasAttribute(MemberInfo member, params string[] fullNames) =>
+        member.CustomAttributes.Any(attribute => fullNames.Contains(attribute.AttributeType.FullName));
+
+    private static IEnumerable<Type> TypeAndBases(Type? type)
+    {
+        for (; type is not null; type = type.BaseType) yield return type;
+    }
+
+    // Most private fields are caches. One counts as data if another serializer would write it, or if the type has nothing else.
+    private static List<FieldInfo> UnwrittenFields(JsonTypeInfo contract)
+    {
+        var members = TypeAndBases(contract.Type).SelectMany(static type => type.GetMembers(Declared))
+            .Where(static member => member is FieldInfo or PropertyInfo).ToList();
+        var isEmpty = contract.Properties.Count == 0;
+        var data = members.FindAll(member => !IsPublic(member) && (IsOptedIn(member) || (isEmpty && IsData(member))));
+        if (data.Count == 0) return [];
+        var covered = contract.Properties.Select(static property => property.AttributeProvider as MemberInfo)
+            .Concat(members.Where(static member => IsPublic(member) || member.IsDefined(typeof(JsonIgnoreAttribute))))
+            .SelectMany(member => BackingFields.ReadBy(member, contract.Type).Append(BackingFields.Of(member)))
+            .OfType<FieldInfo>().ToList();
+        return [.. data.Select(BackingFields.Of).OfType<FieldInfo>().Where(field => !covered.Exists(field.HasSameMetadataDefinitionAs))];
+    }
+
+    private static bool IsPublic(MemberInfo member) => member is FieldInfo { IsPublic: true } or PropertyInfo { GetMethod.IsPublic: true };
+
+    private static bool IsOptedIn(MemberInfo member) => HasAttribute(
+        member, "Newtonsoft.Json.JsonPropertyAttribute", "Newtonsoft.Json.JsonExtensionDataAttribute",
+        "System.Runtime.Serialization.DataMemberAttribute");
+
+    private static bool IsData(MemberInfo member) =>
+        member is FieldInfo { FieldType: var type } && (type.IsValueType || type.IsAssignableTo(typeof(IEnumerable)));
+
+    // Constructors and setters may compute a field again, so only a round trip shows whether it is lost.
+    private static FieldInfo? FindLost(JsonTypeInfo plain, List<FieldInfo> fields, object value)
+    {
+        try
+        {
+            var copy = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, plain), plain);
+            return fields.Find(field => !AreEqual(field.GetValue(value), field.GetValue(copy)));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The application's constructors may throw anything. A type without properties is written as {} in any case.
+            return plain.Properties.Count == 0 ? fields[0] : null;
+        }
+    }
+
+    private static bool AreEqual(object? left, object? right) => Equals(left, right)
+        || (left is IEnumerable items && items.Cast<object?>().SequenceEqual((right as IEnumerable)?.Cast<object?>() ?? []));
+}

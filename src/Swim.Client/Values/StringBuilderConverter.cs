@@ -1,0 +1,16 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Swim.Client.Values;
+
+/// <summary>Writes a <see cref="StringBuilder"/> as its text. By default, only its length and capacity are written.</summary>
+internal sealed class StringBuilderConverter : JsonConverter<StringBuilder>
+{
+    // Stored jobs can have the default form, and must stay readable.
+    public override StringBuilder Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        new(reader.TokenType == JsonTokenType.StartObject && reader.TrySkip() ? "" : reader.GetString());
+
+    public override void Write(Utf8JsonWriter writer, StringBuilder value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.ToString());
+}
