@@ -44,6 +44,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         ArgumentNullException.ThrowIfNull(Request, "request");
         if (IsSealed) return this;
         var request = OwnsRequest ? Request : Request.Clone();
+        if (Name is null) surroundings.Hooks.ApplyToDocument(request);
         var isDrawn = request.IdempotencyKey.Length == 0;
         if (isDrawn && OlderNodes.HasKeyRule(request))
             throw new ArgumentException("IfKeyExists needs an IdempotencyKey. Set the key that it is about.");

@@ -15,6 +15,7 @@ public sealed partial class SwimClient
     public async Task<IReadOnlyList<string>> CancelByKeyAsync(string key, string @namespace = "", CancellationToken cancel = default)
     {
         Submission.CheckKeyOfCancel(key);
+        EnqueueWarnings.CheckTransaction("a cancellation");
         var request = new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Draw(Surroundings), CallIsNew = true };
         return [.. (await SendCancelAsync(request, cancel).ConfigureAwait(false)).WorkflowIds];
     }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Client.Enqueueing;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Keys;
 using Swim.Client.Values;
@@ -40,7 +41,10 @@ public sealed partial class SwimClient : IDisposable
         Json = new ClientJson(options.Json, _caller.Log) { OfOwnHandlers = surroundings.HandlerJson };
         Handlers = surroundings.Handlers ?? HandlerLookup.Without(_caller.Log);
         Surroundings = surroundings;
+        EnqueueWarnings = new EnqueueWarnings(_caller.Log);
     }
+
+    internal EnqueueWarnings EnqueueWarnings { get; }
 
     internal Surroundings Surroundings { get; }
 
@@ -96,6 +100,7 @@ public sealed partial class SwimClient : IDisposable
     private async Task<SubmitWorkflowResponse> SendAsync(Submission submission, CancellationToken cancel)
     {
         var request = submission.Request;
+        EnqueueWarnings.CheckTransaction(submission.Name ?? "a document");
         using var span = new SubmissionSpan(submission.Name, submission.Trace);
         try
         {

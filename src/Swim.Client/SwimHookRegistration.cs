@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Linq.Expressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Swim.Client.Chores;
 using Swim.Client.Enqueueing;
 using Swim.Client.Handlers;
 using Swim.Client.Jobs;
@@ -22,7 +22,7 @@ public static class SwimHookRegistration
     {
         ArgumentNullException.ThrowIfNull(callback);
         RequestScope.AddTo(services);
-        return AddHooks(services).AddSingleton(new EnqueueCallback(callback));
+        return AddHooks(services).AddSingleton(new EnqueueCallback(callback, services));
     }
 
     /// <inheritdoc cref="OnEnqueue(IServiceCollection, Action{EnqueuedJob, IServiceProvider})"/>
@@ -35,8 +35,8 @@ public static class SwimHookRegistration
     /// </summary>
     public static IServiceCollection PropagateCulture(this IServiceCollection services)
     {
-        var cultures = new CultureHeaders(static name => CultureInfo.GetCultureInfo(name, predefinedOnly: true));
-        return services.OnEnqueue(static (job, _) => CultureHeaders.Write(job)).AddSingleton(new Middleware(cultures.RestoreAsync));
+        var cultures = new CultureHeaders();
+        return services.OnEnqueue((job, _) => cultures.Write(job)).AddSingleton(new Middleware(cultures.RestoreAsync));
     }
 
     /// <inheritdoc cref="PropagateCulture(IServiceCollection)"/>
@@ -102,6 +102,7 @@ public static class SwimHookRegistration
         where TTasks : class
     {
         With(swim, services => AddFailureHandler(services, call));
+        ChoreService.Add<FailureReportMonitor>(swim.Services, "swim-failure-reports");
         return typeof(TTasks).IsAbstract ? swim : swim.AddTasks<TTasks>();
     }
 

@@ -39,6 +39,12 @@ public sealed class TaskContext
     /// <summary>Gets the headers that the job or flow was enqueued with. Its steps, children and undos all have the same.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = HeaderRules.None;
 
+    /// <summary>
+    /// Gets a value indicating whether the handler's only argument is a <see cref="Jobs.JobFailure"/>. A report has the failed job's
+    /// headers, so middleware that rejects a tenant should let it through.
+    /// </summary>
+    public bool IsFailureReport { get; init; }
+
     /// <summary>From 1.</summary>
     public int Attempt { get; init; } = 1;
 
@@ -56,6 +62,9 @@ public sealed class TaskContext
     internal string CheckpointJson { get; set; } = "";
 
     internal AttemptOutbox? Outbox { get; init; }
+
+    /// <summary>Gets a value indicating whether this is a failure report, or was enqueued by one directly or indirectly.</summary>
+    internal bool IsPartOfReport { get; init; }
 
     internal string TraceParent { get; init; } = "";
 
@@ -91,14 +100,14 @@ public sealed class TaskContext
 
     /// <summary>
     /// Returns an exception that ends the attempt without a failure, so that the task runs again after <paramref name="delay"/>. Throw it:
-    /// <c>throw task.Snooze(TimeSpan.FromMinutes(5))</c>.
+    /// <c>throw task.Snooze(TimeSpan.FromMinutes(5))</c>. A negative delay counts as zero.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">The delay is negative, or longer than 366 days.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is longer than 366 days.</exception>
     [SuppressMessage("Performance", "CA1822", Justification = "It belongs to an attempt, where handlers look for it.")]
-    public TaskSnoozedException Snooze(TimeSpan delay) => delay >= TimeSpan.Zero && delay <= SnoozeMax
-        ? new TaskSnoozedException(delay)
+    public TaskSnoozedException Snooze(TimeSpan delay) => delay <= SnoozeMax
+        ? new TaskSnoozedException(delay < TimeSpan.Zero ? TimeSpan.Zero : delay)
         : throw new ArgumentOutOfRangeException(
-            nameof(delay), delay, $"A snooze lasts from zero to {SnoozeMax.Days} days. For a longer wait, enqueue a job with At.");
+            nameof(delay), delay, $"A snooze lasts at most {SnoozeMax.Days} days. For a longer wait, enqueue a job with At.");
 
     private sealed class NoServices : IServiceProvider
     {

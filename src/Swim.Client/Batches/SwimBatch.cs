@@ -50,8 +50,11 @@ public sealed class SwimBatch
     /// Stores all entries, and gives one result for each, in their order. A refusal is a result, and is not thrown. Entries keep their
     /// keys, so calling this again stores only those that are still missing.
     /// </summary>
-    public async Task<IReadOnlyList<BatchResult>> SubmitAsync(CancellationToken cancel = default) =>
-        await new BatchSender(_client, cancel).SendAsync([.. _entries]).ConfigureAwait(false);
+    public async Task<IReadOnlyList<BatchResult>> SubmitAsync(CancellationToken cancel = default)
+    {
+        if (_entries.Count > 0) _client.EnqueueWarnings.CheckTransaction(_entries[0].Name ?? "a document");
+        return await new BatchSender(_client, cancel).SendAsync([.. _entries]).ConfigureAwait(false);
+    }
 
     internal void Add(Submission submission)
     {

@@ -7,7 +7,7 @@ namespace Swim.Client.Enqueueing;
 /// <summary>Carries the baggage of the caller's <see cref="Activity"/> to the handler, in the format of W3C Baggage.</summary>
 internal static class BaggageHeader
 {
-    private const string Name = "baggage";
+    public const string Name = "baggage";
 
     // Baggage may come from any web request, and must leave room for the application's own headers.
     private const int LengthMax = 1 << 10;

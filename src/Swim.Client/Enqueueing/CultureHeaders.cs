@@ -1,49 +1,100 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Swim.Client.Handlers;
 using Swim.Client.Jobs;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>Carries the caller's culture and UI culture to the handler.</summary>
-/// <param name="find">Returns the culture with a name, or throws <see cref="CultureNotFoundException"/>.</param>
-internal sealed class CultureHeaders(Func<string, CultureInfo> find)
+/// <summary>Carries the caller's culture and UI culture to the handler, including customized formats.</summary>
+internal sealed class CultureHeaders
 {
     private const string Culture = "swim-culture";
     private const string UICulture = "swim-ui-culture";
+    private const string Formats = "swim-culture-formats";
+    private const string UIFormats = "swim-ui-culture-formats";
 
-    private int _hasWarned;
+    // The value of UIFormats if it would repeat that of Formats.
+    private const string SameFormats = "=";
+    private const int WarningsMax = 16;
 
-    public static void Write(EnqueuedJob job)
+    // The runtime caches every culture forever, and names can come from web requests.
+    private const int CustomNamesMax = 256;
+
+    private readonly ConcurrentDictionary<string, CultureInfo> _customNames = new();
+    private readonly ConcurrentDictionary<string, bool> _warned = new();
+
+    /// <summary>Gets the headers that are dropped, in this order, if a job has no room for them.</summary>
+    public static IReadOnlyList<string> Optional { get; } = [UIFormats, Formats];
+
+    public void Write(EnqueuedJob job)
     {
-        var culture = CultureInfo.CurrentCulture.Name;
-        var uiCulture = CultureInfo.CurrentUICulture.Name;
-        // A process without culture data has only the invariant culture, and must pass on the one that it has inherited.
-        if (culture.Length == 0 && uiCulture.Length == 0) return;
-        job.Headers[Culture] = culture;
-        job.Headers[UICulture] = uiCulture;
+        Write(job.Headers, Culture, Formats, CultureInfo.CurrentCulture);
+        Write(job.Headers, UICulture, UIFormats, CultureInfo.CurrentUICulture);
+        if (job.Headers.TryGetValue(Formats, out var formats) && job.Headers.Contains(new(UIFormats, formats)))
+            job.Headers[UIFormats] = SameFormats;
     }
 
     public Task RestoreAsync(TaskContext task, Func<Task> next)
     {
-        if (Read(task, Culture) is { } culture) CultureInfo.CurrentCulture = culture;
-        if (Read(task, UICulture) is { } uiCulture) CultureInfo.CurrentUICulture = uiCulture;
+        var formats = task.Headers.GetValueOrDefault(Formats);
+        var uiFormats = task.Headers.GetValueOrDefault(UIFormats);
+        if (task.Headers.TryGetValue(Culture, out var name))
+            CultureInfo.CurrentCulture = Read(task, name, formats, CultureInfo.CurrentCulture);
+        if (task.Headers.TryGetValue(UICulture, out name))
+            CultureInfo.CurrentUICulture = Read(task, name, uiFormats == SameFormats ? formats : uiFormats, CultureInfo.CurrentUICulture);
         return next();
     }
 
-    private CultureInfo? Read(TaskContext task, string header)
+    private static CultureInfo? Find(string name, bool predefinedOnly)
     {
-        if (!task.Headers.TryGetValue(header, out var name)) return null;
         try
         {
-            return find(name);
+            return name.Length == 0 ? CultureInfo.InvariantCulture : CultureInfo.GetCultureInfo(name, predefinedOnly);
         }
         catch (CultureNotFoundException)
         {
-            if (Interlocked.Exchange(ref _hasWarned, 1) == 1) return null;
-            WorkerLog.Doubtful(
-                task.Logger, $"{task.HandlerName} was enqueued under the culture '{name}', which this process does not have. Such jobs run "
-                + "under the process's own culture. Install ICU, and turn InvariantGlobalization off.");
             return null;
         }
+    }
+
+    private CultureInfo? Find(string name)
+    {
+        if ((_customNames.GetValueOrDefault(name) ?? Find(name, predefinedOnly: true)) is { } known) return known;
+        return _customNames.Count < CustomNamesMax && Find(name, predefinedOnly: false) is { } custom ? _customNames[name] = custom : null;
+    }
+
+    private string? FormatsOf(CultureInfo culture) => Find(culture.Name) is { } stock ? CultureFormats.Describe(culture, stock) : null;
+
+    private void Write(IDictionary<string, string?> headers, string nameHeader, string formatsHeader, CultureInfo culture)
+    {
+        // A process without culture data has only the invariant culture, and must pass on the one that it has inherited.
+        if (culture.Name.Length == 0 && headers.TryGetValue(nameHeader, out var inherited) && Find(inherited ?? "") is null) return;
+        headers[nameHeader] = culture.Name;
+        if (FormatsOf(culture) is { } formats) headers[formatsHeader] = formats;
+        else headers.Remove(formatsHeader);
+    }
+
+    private CultureInfo Read(TaskContext task, string name, string? formats, CultureInfo own)
+    {
+        // The process's own instance may be of a derived class, which cannot be rebuilt from headers.
+        if (own.Name == name && FormatsOf(own) == formats) return own;
+        if (Find(name) is not { } stock)
+        {
+            Warn(task, name, "which this process does not have. Such jobs run under the process's own culture. Install ICU, and turn "
+                + "InvariantGlobalization off.");
+            return own;
+        }
+
+        if (formats is null) return stock;
+        if (CultureFormats.TryApply(formats, stock) is { } customized) return customized;
+        Warn(task, name, "with customizations that this process cannot rebuild. Such jobs use that culture's standard formats. Set the "
+            + "culture in middleware.");
+        return stock;
+    }
+
+    private void Warn(TaskContext task, string name, string problem)
+    {
+        if (_warned.Count < WarningsMax && _warned.TryAdd(name, true))
+            WorkerLog.Doubtful(task.Logger, $"{task.HandlerName} was enqueued under the culture '{name}', {problem}");
     }
 }

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
 using Swim.V1;
@@ -6,23 +8,35 @@ using Swim.V1;
 namespace Swim.Client.Enqueueing;
 
 /// <summary>One call of <c>OnEnqueue</c>.</summary>
-internal sealed record EnqueueCallback(Action<EnqueuedJob, IServiceProvider> Invoke);
+internal sealed record EnqueueCallback(Action<EnqueuedJob, IServiceProvider> Invoke, IServiceCollection Registrations);
 
 /// <summary>Adds headers and the failure handler to what a program enqueues.</summary>
 /// <param name="root">The program's services, outside of any scope. It is null for a client without services.</param>
 internal sealed class EnqueueHooks(IServiceProvider? root)
 {
+    private const string NoRoom = "the other headers leave no room for it. Pass large values as arguments";
+
     private readonly List<EnqueueCallback> _callbacks = [.. root?.GetServices<EnqueueCallback>() ?? []];
     private readonly FailureHandler? _failureHandler = root?.GetService<FailureHandler>();
     private readonly AsyncLocal<CurrentAttempt?> _attempt = new();
+
+    private readonly EnqueueWarnings _warnings =
+        new((root?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimClient>());
 
     public static EnqueueHooks None { get; } = new(null);
 
     private TaskContext? Attempt => _attempt.Value?.Context;
 
+    private IServiceProvider? ExplicitScope => EnqueueScope.Current is { } scope && scope.Hooks == this ? scope.Services : null;
+
+    private HashSet<Type> Singletons => field ??= GuessedScope.SingletonsIn(_callbacks[0].Registrations);
+
     /// <summary>Makes this the attempt that the caller's code enqueues for, until the result is disposed.</summary>
-    public IDisposable? Enter(TaskContext attempt) =>
-        _callbacks.Count > 0 || _failureHandler is not null || attempt.Headers.Count > 0 ? _attempt.Value = new(attempt) : null;
+    public IDisposable? Enter(TaskContext attempt)
+    {
+        EnqueueScope.Suppress();
+        return _callbacks.Count > 0 || attempt.IsPartOfReport || attempt.Headers.Count > 0 ? _attempt.Value = new(attempt) : null;
+    }
 
     /// <summary>Completes the request of a job or flow. <paramref name="scope"/> is that of the caller, if it has one.</summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
@@ -44,9 +58,28 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
             request.Headers.Add(HeadersOf(job, submission.Headers ?? HeaderRules.None, scope));
         }
 
-        request.FailureHandler = FailureHandlerFor(submission.Name, handlers);
+        // If work that descends from a report were reported too, one failure could cause an endless series of reports.
+        if (Attempt is { IsPartOfReport: true }) AddIfItFits(request.Headers, ReportHeaders.Descendant, "1", submission.Name ?? "");
+        else request.FailureHandler = FailureHandlerFor(submission.Name, request.Headers, handlers);
         OlderNodes.Guard(request);
         return submission;
+    }
+
+    /// <summary>Adds headers to a YAML or JSON document, if its caller has opted in with an <see cref="EnqueueScope"/>.</summary>
+    public void ApplyToDocument(SubmitWorkflowRequest request)
+    {
+        if (ExplicitScope is { } scope)
+        {
+            var key = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : null;
+            var headers = HeadersOf(new EnqueuedJob { Key = key, Namespace = NameOf(request.Namespace) }, request.Headers, scope);
+            request.Headers.MergeFrom(headers);
+        }
+        else if (_callbacks.Count > 0 && request.Headers.Count == 0)
+        {
+            _warnings.CallbacksSkipped();
+        }
+
+        if (Attempt is { IsPartOfReport: true }) AddIfItFits(request.Headers, ReportHeaders.Descendant, "1", "a document");
     }
 
     /// <summary>Completes a schedule that is set at run time.</summary>
@@ -61,46 +94,82 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     public void AddFailureHandler(CreateScheduleRequest request, HandlerLookup handlers)
     {
-        request.FailureHandler = _failureHandler?.NameIn(handlers) ?? "";
+        request.FailureHandler = FailureHandlerFor(null, request.Headers, handlers);
         OlderNodes.Guard(request);
     }
 
     private static string NameOf(string @namespace) => @namespace.Length > 0 ? @namespace : DeclaredSchedules.DefaultNamespace;
 
-    // If a job that the failure handler enqueues were reported too, one failure could lead to reports without end.
-    private string FailureHandlerFor(string? name, HandlerLookup handlers) =>
-        _failureHandler?.NameIn(handlers) is { } handler && handler != name && handler != Attempt?.HandlerName ? handler : "";
+    private static string SubjectOf(EnqueuedJob job) => job.IsSchedule ? "a schedule" : job.Name;
+
+    private string FailureHandlerFor(string? name, IDictionary<string, string> headers, HandlerLookup handlers)
+    {
+        if (_failureHandler?.SettingsIn(handlers) is not { } handler || handler.Name == name) return "";
+        if (ReportHeaders.LimitOf(handler) is { } limit) AddIfItFits(headers, ReportHeaders.Limit, limit, name ?? "a schedule");
+        return handler.Name;
+    }
+
+    // The library's own headers must not make a call fail.
+    private void AddIfItFits(IDictionary<string, string> headers, string header, string value, string name)
+    {
+        headers[header] = value;
+        if (!HeaderRules.Fit(headers!) && headers.Remove(header)) _warnings.HeaderMissing(name, header, NoRoom);
+    }
 
     private Dictionary<string, string> HeadersOf(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope)
     {
         foreach (var (name, value) in Attempt?.Headers ?? HeaderRules.None) job.Headers[name] = value;
         foreach (var (name, value) in given) job.Headers[name] = value;
-        if (_callbacks.Count > 0) RunCallbacks(job, scope);
+        if (_callbacks.Count > 0) RunCallbacks(job, given, ExplicitScope ?? scope);
         // What a call sets itself must win, or a job for another tenant would run as the caller's.
         foreach (var (name, value) in given) job.Headers[name] = value;
+        foreach (var header in CultureHeaders.Optional)
+        {
+            if (job.Headers.ContainsKey(header) && !HeaderRules.Fit(job.Headers) && job.Headers.Remove(header))
+                _warnings.HeaderMissing(SubjectOf(job), header, NoRoom);
+        }
+
         return HeaderRules.Checked(job);
     }
 
-    private void RunCallbacks(EnqueuedJob job, IServiceProvider? scope)
+    private void RunCallbacks(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope)
     {
-        // A pooled context, or a service that a singleton holds, has only the root, where scoped services must not be created.
-        if (scope?.GetService<IServiceProvider>() == root) scope = null;
-        if ((scope ?? Attempt?.Services ?? RequestScope.Find(root!)) is { } services)
+        // A factory's context, or a service that a singleton holds, has only the root, where scoped services must not be created.
+        if (scope is not null && scope.GetService<IServiceProvider>() != root)
         {
-            _callbacks.ForEach(callback => callback.Invoke(job, services));
+            _callbacks.ForEach(callback => callback.Invoke(job, scope));
+            if (Attempt is not { } outer || outer.Services == scope || ExplicitScope is not null) return;
+            foreach (var header in outer.Headers.Keys.Where(name => job.Headers.Contains(new(name, null)) && !given.ContainsKey(name)))
+                _warnings.HeaderMissing(SubjectOf(job), header, "the running job has it, but its inner scope doesn't. Set it there");
+            return;
+        }
+
+        if ((Attempt?.Services ?? RequestScope.Find(root!)) is { } services)
+        {
+            RunInGuessedScope(job, given, services, Attempt is null ? "the current web request" : "the running job");
             return;
         }
 
         var own = root!.CreateAsyncScope();
         try
         {
-            _callbacks.ForEach(callback => callback.Invoke(job, own.ServiceProvider));
+            RunInGuessedScope(job, given, own.ServiceProvider, "a new, empty scope");
         }
         finally
         {
             // Dispose would throw for a service that is only IAsyncDisposable.
             own.DisposeAsync().AsTask().GetAwaiter().GetResult();
         }
+    }
+
+    private void RunInGuessedScope(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider services, string source)
+    {
+        var guessed = new GuessedScope(services, Singletons);
+        _callbacks.ForEach(callback => callback.Invoke(job, guessed));
+        // The guess has no effect if the call itself sets all of the application's headers.
+        var isOverridden = given.Count > 0 && job.Headers.Keys.All(
+            name => given.ContainsKey(name) || name == BaggageHeader.Name || name.StartsWith("swim-", StringComparison.Ordinal));
+        if (guessed.ScopedService is { } service && !isOverridden) _warnings.ScopeGuessed(SubjectOf(job), service, source);
     }
 
     /// <summary>Lets go of an attempt at its end, because work that a handler has started may keep its execution context.</summary>

@@ -25,5 +25,5 @@ internal sealed record FailureHandler(HandlerCall Target)
             + $"{handlers}.Send({failure})'. The lambda is never run: the cluster calls that handler as a job.", nameof(call));
     }
 
-    public string NameIn(HandlerLookup handlers) => handlers.Find(Target).AsHandler("a failure handler").Task.Name;
+    public SwimTaskAttribute SettingsIn(HandlerLookup handlers) => handlers.Find(Target).AsHandler("a failure handler").Task;
 }

@@ -41,6 +41,13 @@ internal static class HeaderRules
             + $"{CountMax} headers of {BytesMax} bytes together, including inherited ones. Pass large values as arguments.");
     }
 
+    /// <summary>Returns whether the headers that have a value are within the limits.</summary>
+    public static bool Fit(IEnumerable<KeyValuePair<string, string?>> headers)
+    {
+        var sizes = headers.Where(static header => header.Value is not null).Select(static header => BytesOf(header!)).ToList();
+        return sizes.Count <= CountMax && sizes.Sum() <= BytesMax;
+    }
+
     private static long BytesOf(KeyValuePair<string, string> header) =>
         (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value);
 }

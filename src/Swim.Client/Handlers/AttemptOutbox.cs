@@ -34,6 +34,9 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     /// <summary>Reads the journal where there is no connection to ask on, as in a test cluster.</summary>
     public Func<ReadJournal, Task<JournalPage>>? Journal { get; init; }
 
+    /// <summary>Gets or sets the code with which the node cancelled the attempt. Set it before cancelling the token.</summary>
+    public string? CancelReason { get; set; }
+
     private TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begun);
 
     /// <summary>No longer than a node reads: a message that is too large would end the stream of all attempts.</summary>

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Enqueueing;
 using Swim.Client.Flows;
+using Swim.Client.Jobs;
 using Swim.Client.Values;
 using Swim.Client.Workflows.Serving;
 using Swim.V1;
@@ -16,7 +17,7 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class AttemptRunner(
     HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry,
-    EnqueueHooks hooks, WorkflowRunner workflows, IHostApplicationLifetime? application = null)
+    EnqueueHooks hooks, WorkflowRunner workflows, IHostApplicationLifetime? application = null, FailureReportMonitor? reports = null)
 {
     private const int OutputBytesMax = 2 * 1024 * 1024;
 
@@ -35,7 +36,28 @@ internal sealed class AttemptRunner(
         using var span = telemetry.Begin(task);
         var end = await RunInSpanAsync(task, node, outbox, span, stop).ConfigureAwait(false);
         telemetry.End(task, span, begun, end);
+        if (reports is not null && IsPartOfReport(task)) reports.OnAttemptEnded(task, end, IsReport(task));
         return end;
+    }
+
+    private bool IsReport(Assignment task) =>
+        task.TaskId == JobDocument.TaskId && handlers.Find(task.Tool)?.Inputs.All is [var only] && only.ParameterType == typeof(JobFailure);
+
+    private bool IsPartOfReport(Assignment task) => task.Headers.ContainsKey(ReportHeaders.Descendant) || IsReport(task);
+
+    private void WarnOfLateReturn(Assignment task, string? reason)
+    {
+        var (setting, timeoutMs) = reason switch
+        {
+            "TIMEOUT" => (nameof(SwimTaskAttribute.Timeout), task.TimeoutMs),
+            "HEARTBEAT_TIMEOUT" => (
+                nameof(SwimTaskAttribute.HeartbeatTimeout),
+                HandlerRules.MillisecondsOf(handlers[task.Tool].Settings.HeartbeatTimeout) ?? 0),
+            _ => ("", 0),
+        };
+        if (timeoutMs > 0) WorkerLog.ReturnedAfterTimeout(_log, task.Attempt, task.Tool, setting, TimeSpan.FromMilliseconds(timeoutMs));
+        else if (IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
+        else WorkerLog.ReturnedAfterCancellation(_log, task.Attempt, task.Tool, reason ?? "lease lost");
     }
 
     private async ValueTask<WorkerMessage> RunInSpanAsync(
@@ -47,7 +69,7 @@ internal sealed class AttemptRunner(
         {
             if (workflows.Takes(task)) return await workflows.DecideAsync(task, outbox.ReadJournalAsync, stop).ConfigureAwait(false);
             var end = await CallAsync(task, outbox, stop).ConfigureAwait(false);
-            if (stop.IsCancellationRequested && IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
+            if (stop.IsCancellationRequested) WarnOfLateReturn(task, outbox.CancelReason);
             return end;
         }
         catch (TaskSnoozedException snooze)
@@ -184,7 +206,9 @@ internal sealed class AttemptRunner(
         WorkflowId = task.WorkflowId,
         TaskId = task.TaskId,
         HandlerName = task.Tool,
-        Headers = task.Headers,
+        Headers = ReportHeaders.Strip(task.Headers),
+        IsFailureReport = IsReport(task),
+        IsPartOfReport = IsPartOfReport(task),
         TraceParent = task.Traceparent,
         Attempt = task.Attempt,
         IdempotencyKey = task.IdempotencyKey,

@@ -55,4 +55,14 @@ internal static partial class WorkerLog
 
     [LoggerMessage(2071, LogLevel.Information, "The journal of {Workflow} cannot be read now: {Reason}")]
     public static partial void JournalNotRead(ILogger log, string workflow, string reason);
+
+    [LoggerMessage(2094, LogLevel.Warning,
+        "Attempt {Attempt} of {Tool} returned after its {Setting} of {Timeout} had expired, so it can count as succeeded with its work "
+        + "unfinished. Raise the timeout, or let the handler throw when its token is cancelled")]
+    public static partial void ReturnedAfterTimeout(ILogger log, int attempt, string tool, string setting, TimeSpan timeout);
+
+    [LoggerMessage(2095, LogLevel.Warning,
+        "Attempt {Attempt} of {Tool} returned after its token was cancelled ({Reason}), so it can count as succeeded with its work "
+        + "unfinished. A handler that stops early must throw")]
+    public static partial void ReturnedAfterCancellation(ILogger log, int attempt, string tool, string reason);
 }

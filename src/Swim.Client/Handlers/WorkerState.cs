@@ -65,6 +65,7 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
         if (!_attempts.TryGetValue(message.Token, out var attempt)) return;
         if (message.Journal is { } page) attempt.Outbox.OnJournal(page);
         if (message.HasLeaseUntilUnixMs) attempt.StopAt(message.LeaseUntilUnixMs);
+        if (message.HasCancel) attempt.Outbox.CancelReason ??= message.Cancel;
         if (message.HasCancel || message.Release) attempt.Stop();
         if (message.Release) _attempts.TryRemove(message.Token, out _);
     }

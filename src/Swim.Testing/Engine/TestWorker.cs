@@ -22,7 +22,7 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
     private readonly ProcessLife _life = node.Process!.Life;
     private readonly string _name = NodeSight.NameOf(node.Index);
     private readonly Prng _prng = machines.Draw($"results of {node.Index} from {machines.Pace.Ticks}");
-    private readonly Dictionary<string, Turn> _attempts = [];
+    private readonly Dictionary<string, (Turn Turn, AttemptOutbox Outbox)> _attempts = [];
     private WorkerStream _stream = null!;
     private WorkerSecrets _secrets = null!;
 
@@ -60,12 +60,13 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
                 Decisions.OnOutput(assign);
                 Queue(assign.Token, WorkerMapping.ToProto(assign, _name).Assignment);
                 break;
-            case CancelAtWorker cancel:
-                _attempts.GetValueOrDefault(cancel.Token)?.Stop();
+            case CancelAtWorker cancel when _attempts.TryGetValue(cancel.Token, out var cancelled):
+                cancelled.Outbox.CancelReason ??= cancel.Reason;
+                cancelled.Turn.Stop();
                 break;
-            case ReleaseWorker release when _attempts.Remove(release.Token, out var turn):
+            case ReleaseWorker release when _attempts.Remove(release.Token, out var released):
                 Decisions.OnOutput(release);
-                turn.Stop();
+                released.Turn.Stop();
                 break;
         }
     }
@@ -74,7 +75,7 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
     {
         if (killed != node.Index) return;
         machines.Killed -= OnKilled;
-        foreach (var turn in _attempts.Values) turn.Stop();
+        foreach (var (turn, _) in _attempts.Values) turn.Stop();
     }
 
     private void Queue(string token, V1.Assignment task)
@@ -83,10 +84,12 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
         {
             Journal = async read => (await Decisions.ReadJournalAsync(token, read, CancellationToken.None).ConfigureAwait(false)).Journal,
         };
-        turns.Add(_attempts[token] = new Turn($"The handler of {task.Tool}", stop => RunAsync(token, task, outbox, stop))
+        var turn = new Turn($"The handler of {task.Tool}", stop => RunAsync(token, task, outbox, stop))
         {
             OnWaiting = () => SendNotes(outbox),
-        });
+        };
+        _attempts[token] = (turn, outbox);
+        turns.Add(turn);
     }
 
     // This does not run on the driver's thread.

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Swim.Application.Tests.Failures;
-using Swim.Client.Enqueueing;
 using Swim.Cluster.Tests;
 
 namespace Swim.Application.Tests.Jobs;
@@ -137,24 +136,21 @@ public sealed class HeaderTests
         Assert.Contains("the culture 'tlh-QO'", Assert.Single(log.All, static line => line.Event == 2018).Text);
     }
 
-    // The tests run without culture data, so they supply cultures of their own.
     [Fact]
-    public async Task Both_cultures_reach_the_handler()
+    public async Task A_process_without_culture_data_passes_on_the_culture_that_it_inherited()
     {
-        var job = new EnqueuedJob();
-        CultureInfo.CurrentCulture = new NamedCulture("de-DE");
-        CultureInfo.CurrentUICulture = new NamedCulture("fr");
-        CultureHeaders.Write(job);
-        CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
-        var seen = "";
-
-        await new CultureHeaders(static name => new NamedCulture(name)).RestoreAsync(new() { Headers = HeaderRules.Checked(job) }, () =>
+        var seen = new Journal();
+        await using var cluster = Clusters.Mailing(out _, swim => swim.PropagateCulture().AddTasks<Starter>().Use((task, next) =>
         {
-            seen = $"{CultureInfo.CurrentCulture.Name} {CultureInfo.CurrentUICulture.Name}";
-            return Task.CompletedTask;
-        });
+            seen.Add(task.Headers["swim-culture"]);
+            return next();
+        }));
+        var headers = new Dictionary<string, string> { ["swim-culture"] = "de-DE" };
 
-        Assert.Equal("de-DE fr", seen);
+        await cluster.Client.EnqueueAsync<Starter>(s => s.Forward(7), new() { Headers = headers });
+        await cluster.SettleAsync();
+
+        Assert.Equal(["de-DE", "de-DE"], seen.Lines);
     }
 
     public sealed class Starter(SwimClient swim)

@@ -87,7 +87,7 @@ public sealed class MoveAndSnoozeTests
         var snooze = Assert.Throws<TaskSnoozedException>(() => new Poller(new Journal()).Poll(Day, new TaskContext()));
 
         Assert.Equal(Day, snooze.Delay);
-        Assert.Throws<ArgumentOutOfRangeException>(() => new TaskContext().Snooze(-Day));
+        Assert.Equal(TimeSpan.Zero, new TaskContext().Snooze(-Day).Delay);
         Assert.Throws<ArgumentOutOfRangeException>(() => new TaskContext().Snooze(367 * Day));
     }
 

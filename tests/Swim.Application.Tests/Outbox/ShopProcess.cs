@@ -19,7 +19,9 @@ internal static class ShopProcess
         return Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true })!;
     }
 
-    public static async Task Main(string[] args)
+    public static Task Main(string[] args) => args is [Jobs.CultureTests.Command] ? Jobs.CultureTests.RunInChildAsync() : RunAsync(args);
+
+    private static async Task RunAsync(string[] args)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddDbContext<ShopDb>(options => ShopDb.Connect(options.AddInterceptors(new Death(args[3])), args[0]));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
@@ -22,6 +23,7 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
     private const int BackoffMs = 2_000;
     private const int MaxBackoffMs = 60 * 60 * 1_000;
     private const int TimeoutMs = 30 * 60 * 1_000;
+    private const string LimitHeader = "swim-report-limit";
 
     /// <summary>
     /// Stores the report if one is owed. It passes the limits for new work, since a failed workflow cannot be sealed before, and would
@@ -40,7 +42,9 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
         var submission = cells.Submission!;
         var key = FormattableString.Invariant($"failed/{cells.Id}/{cells.Generation}");
         var failure = FailureOf(cells, run);
-        var definition = CanonicalJson.Write(DocumentOf(terms.FailureHandler, failure));
+        var document = DocumentOf(terms.FailureHandler, failure);
+        if (LimitOf(terms, failure) is { } limit) document["tasks"]![0]!["concurrency"] = CanonicalScheduling.Of([limit], rates: false);
+        var definition = CanonicalJson.Write(document);
         var input = CanonicalJson.Write(failure);
         var place = Buckets.Beside(cells.Id.Place, StableHash.Of(key, cells.Created.Value));
         return new SubmitCommand(
@@ -65,6 +69,22 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
             ["message"] = failure.Message,
             ["name"] = run.Definition.Name,
         };
+    }
+
+    // The header is "MAX NAME" or "MAX NAME MEMBER". Any client can set it, and an invalid one must not make the report unreadable.
+    private static Limit? LimitOf(JobTerms terms, JsonObject failure)
+    {
+        if (terms.Headers.IsEmpty || JsonDocumentReader.Read(terms.Headers.Span).Root is not { } headers) return null;
+        var words = headers.Members.Where(static header => header.Name == LimitHeader).SelectMany(static one => one.Value.Value.Split(' '));
+        if (words.ToArray() is not [var count, var name, .. var by] || !WorkerTool.Is(name)) return null;
+        if (!int.TryParse(count, CultureInfo.InvariantCulture, out var max) || max is < 1 or > Limit.CountMax) return null;
+        var suffix = by switch
+        {
+            ["*"] => "/$INPUT",
+            [var member] when failure.ContainsKey(member) => $"/$INPUT.{member}",
+            _ => "",
+        };
+        return new Limit(name + suffix, max, TimeSpan.Zero, OnLimit.Queue);
     }
 
     // The values stand in the input, where no text of a user is taken for a reference.

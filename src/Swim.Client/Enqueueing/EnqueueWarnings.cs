@@ -1,0 +1,71 @@
+using System.Collections.Concurrent;
+using System.Transactions;
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Client.Enqueueing;
+
+/// <summary>Warns about calls that may not do what their author expects. Each warning is logged once per subject.</summary>
+internal sealed partial class EnqueueWarnings(ILogger log)
+{
+    // Names of flows can be generated at run time.
+    private const int SubjectsMax = 256;
+
+    private readonly ConcurrentDictionary<(string Kind, string Subject), bool> _logged = new();
+    private int _count;
+
+    public void ScopeGuessed(string name, Type service, string source)
+    {
+        if (IsFirst(nameof(ScopeGuessed), name)) LogScopeGuessed(log, name, service.Name, source);
+    }
+
+    public void HeaderMissing(string name, string header, string reason)
+    {
+        if (IsFirst(header, name)) LogHeaderMissing(log, name, header, reason);
+    }
+
+    public void CallbacksSkipped()
+    {
+        if (IsFirst(nameof(CallbacksSkipped), "")) LogCallbacksSkipped(log);
+    }
+
+    /// <summary>Warns if the caller is inside a <see cref="TransactionScope"/>.</summary>
+    public void CheckTransaction(string name)
+    {
+        if (HasAmbientTransaction() && IsFirst(nameof(CheckTransaction), name)) LogTransactionIgnored(log, name);
+    }
+
+    private static bool HasAmbientTransaction()
+    {
+        try
+        {
+            return Transaction.Current is not null;
+        }
+        catch (InvalidOperationException)
+        {
+            // The getter throws between Complete() and Dispose(), when the commit can still fail.
+            return true;
+        }
+    }
+
+    [LoggerMessage(2090, LogLevel.Warning,
+        "The scope that enqueued {Name} is unknown, so OnEnqueue read {Service} from {Source}. The tenant or user may be wrong. "
+        + "Use the scope's ISwimJobs, or wrap the call in 'using (EnqueueScope.Begin(services))'")]
+    private static partial void LogScopeGuessed(ILogger log, string name, string service, string source);
+
+    [LoggerMessage(2091, LogLevel.Warning, "Enqueued {Name} without the header '{Header}': {Reason}")]
+    private static partial void LogHeaderMissing(ILogger log, string name, string header, string reason);
+
+    [LoggerMessage(2092, LogLevel.Warning,
+        "A YAML or JSON document was submitted without headers. To run OnEnqueue for it, wrap the call in "
+        + "'using (EnqueueScope.Begin(services))'")]
+    private static partial void LogCallbacksSkipped(ILogger log);
+
+    [LoggerMessage(2093, LogLevel.Warning,
+        "Sent {Name} from inside a TransactionScope. It takes effect immediately, even if the transaction rolls back. "
+        + "Use the outbox (db.Enqueue, db.Cancel), or make the call after the scope is disposed")]
+    private static partial void LogTransactionIgnored(ILogger log, string name);
+
+    private bool IsFirst(string kind, string subject) =>
+        _count < SubjectsMax && !_logged.ContainsKey((kind, subject)) && _logged.TryAdd((kind, subject), true)
+        && Interlocked.Increment(ref _count) <= SubjectsMax;
+}

@@ -1,0 +1,32 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Swim.Client.Enqueueing;
+
+/// <summary>Wraps a scope that may not be the caller's, and records whether that matters. It doesn't matter for singletons.</summary>
+internal sealed class GuessedScope(IServiceProvider inner, HashSet<Type> singletons) : IKeyedServiceProvider
+{
+    /// <summary>Gets the first resolved service that another scope might have provided differently.</summary>
+    public Type? ScopedService { get; private set; }
+
+    public static HashSet<Type> SingletonsIn(IEnumerable<ServiceDescriptor> services) =>
+    [
+        .. services.GroupBy(static service => service.ServiceType)
+            .Where(static group => group.All(static service => service.Lifetime == ServiceLifetime.Singleton))
+            .Select(static group => group.Key),
+    ];
+
+    public object? GetService(Type serviceType) => Record(serviceType, inner.GetService(serviceType));
+
+    public object? GetKeyedService(Type serviceType, object? serviceKey) =>
+        Record(serviceType, inner.GetKeyedService(serviceType, serviceKey));
+
+    public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
+        Record(serviceType, inner.GetRequiredKeyedService(serviceType, serviceKey))!;
+
+    private object? Record(Type type, object? service)
+    {
+        var isSingleton = singletons.Contains(type) || (type.IsGenericType && singletons.Contains(type.GetGenericTypeDefinition()));
+        if (service is not null && !isSingleton) ScopedService ??= type;
+        return service;
+    }
+}

@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Swim.Client.Chores;
+using Swim.Client.Enqueueing;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Jobs;
+
+/// <summary>
+/// Makes health Degraded when a failure report, or work that descends from one, fails. The failure handler never hears of these failures.
+/// </summary>
+internal sealed partial class FailureReportMonitor(IServiceProvider services, FailureHandler handler, ILoggerFactory loggers) : Chore
+{
+    private const int WatchedMax = 64;
+
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromMinutes(10);
+
+    private readonly ConcurrentDictionary<(string Namespace, string Id), Watched> _watched = new();
+    private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
+    private DateTimeOffset _nextSearch;
+
+    public override TimeSpan Period => TimeSpan.FromMinutes(1);
+
+    protected override string? Problem => _watched.Where(static job => job.Value.IsProblem)
+        .Select(static job => $"A failure report has not been delivered: {job.Value.Name} (job {job.Key.Id} in namespace "
+            + $"'{job.Key.Namespace}') failed. Fix the cause, and then retry or delete that job.")
+        .FirstOrDefault();
+
+    // Creating the client can start the application's node, so it is resolved on first use.
+    private SwimClient Client => field ??= services.GetRequiredService<SwimClient>();
+
+    /// <summary>Records an attempt of a report or a descendant. Only the cluster knows whether a failed attempt was the last.</summary>
+    public void OnAttemptEnded(Assignment task, WorkerMessage end, bool isReport)
+    {
+        var job = (task.Namespace, task.WorkflowId);
+        if (end.Failure is { Snooze: false } || end.Stopped) Watch(job, new(task.Tool, IsProblem: isReport && !end.Stopped));
+        else if (task.TaskId == JobDocument.TaskId) _watched.TryRemove(job, out _);
+    }
+
+    public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var (job, known) in _watched.ToArray().OrderBy(static entry => entry.Key.Id, StringComparer.Ordinal))
+                await RefreshAsync(job, known, cancel).ConfigureAwait(false);
+            if (Client.Surroundings.Time.GetUtcNow() >= _nextSearch) await SearchAsync(cancel).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is SwimException or ArgumentException)
+        {
+            // An outage has its own health check, and a failure handler that can't be resolved makes every enqueue throw.
+            LogNotChecked(_log, error.Message);
+        }
+
+        return null;
+    }
+
+    [LoggerMessage(2096, LogLevel.Error,
+        "A failure report has not been delivered: {Name} (job {Workflow}) failed permanently. Fix the cause, and then retry that job")]
+    private static partial void LogUndelivered(ILogger log, string name, string workflow);
+
+    [LoggerMessage(2097, LogLevel.Debug, "Could not check for failed failure reports: {Reason}")]
+    private static partial void LogNotChecked(ILogger log, string reason);
+
+    [LoggerMessage(2098, LogLevel.Warning,
+        "Attempts and Timeout of {Name} don't apply to failure reports, which get 15 attempts of 30 minutes. To use those settings, "
+        + "let the failure handler enqueue a job that has them")]
+    private static partial void LogSettingsIgnored(ILogger log, string name);
+
+    private async Task RefreshAsync((string Namespace, string Id) job, Watched known, CancellationToken cancel)
+    {
+        try
+        {
+            var request = new GetWorkflowRequest { Namespace = job.Namespace, WorkflowId = job.Id, PageSize = 1 };
+            var state = (await Client.Caller.PageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false)).State;
+            if (state is WorkflowState.Failed or WorkflowState.Partial) OnFailed(job, known.Name);
+            if (state is WorkflowState.Succeeded or WorkflowState.Cancelled) _watched.TryRemove(job, out _);
+        }
+        catch (SwimException error) when (error.Status is StatusCode.NotFound or StatusCode.PermissionDenied)
+        {
+            _watched.TryRemove(job, out _);
+        }
+    }
+
+    // Finds the reports that failed in another process, or before a restart.
+    private async Task SearchAsync(CancellationToken cancel)
+    {
+        var settings = handler.SettingsIn(Client.Handlers);
+        var name = settings.Name;
+        if (_nextSearch == default && (settings.HasAttempts || settings.Timeout is not null)) LogSettingsIgnored(_log, name);
+        _nextSearch = Client.Surroundings.Time.GetUtcNow() + SearchInterval;
+        var request = new ListWorkflowsRequest { NamePrefix = name, States = { WorkflowState.Failed }, PageSize = WatchedMax };
+        var failed = await Client.ListAsync(request, cancel).ConfigureAwait(false);
+        foreach (var report in failed.Workflows.Where(run => run.Name == name))
+            OnFailed((DeclaredSchedules.DefaultNamespace, report.WorkflowId), name);
+    }
+
+    private void OnFailed((string Namespace, string Id) job, string name)
+    {
+        if (_watched.GetValueOrDefault(job) is { IsLogged: true }) return;
+        if (Watch(job, new(name, IsProblem: true, IsLogged: true))) LogUndelivered(_log, name, job.Id);
+    }
+
+    private bool Watch((string Namespace, string Id) job, Watched state)
+    {
+        // Problems have a quota of their own, so that jobs which may still succeed can't crowd them out.
+        if (!_watched.ContainsKey(job) && _watched.Count >= (state.IsProblem ? 2 * WatchedMax : WatchedMax)) return false;
+        _watched[job] = state;
+        return true;
+    }
+
+    private sealed record Watched(string Name, bool IsProblem, bool IsLogged = false);
+}
