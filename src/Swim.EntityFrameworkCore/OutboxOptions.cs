@@ -24,6 +24,12 @@ public sealed class OutboxOptions
     /// </summary>
     public bool? AnnouncesCluster { get; set; }
 
+    /// <summary>
+    /// Gets or sets a value indicating whether <c>Enqueue</c> throws if an argument contains an entity with any member that the database
+    /// has yet to generate. By default it logs warning 2034, because the handler may never read that member.
+    /// </summary>
+    public bool RejectsUnsavedMembers { get; set; }
+
     internal Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? ListTenants { get; private set; }
 
     internal Action<IServiceProvider, string>? SelectTenant { get; private set; }

@@ -79,6 +79,7 @@ public static class OutboxRegistration
         services.AddSwimClient().AddSingleton(setup).TryAddSingleton<OutboxApplication>();
         services.AddHostedService(static all => all.GetRequiredService<OutboxApplication>());
         services.ConfigureDbContext<TContext>(RelayScopes.Quieten);
+        ContextScopes.Track<TContext>(services);
         ChoreService.Add<OutboxRelay<TContext>>(services, $"swim-outbox-{typeof(TContext).Name}");
         return setup;
     }

@@ -37,6 +37,9 @@ internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
     protected override Expression VisitNew(NewExpression node) =>
         node.Constructor is { } constructor ? node.Update(Checked(node.Arguments, constructor)) : node;
 
+    protected override MemberAssignment VisitMemberAssignment(MemberAssignment node) =>
+        node.Update(Checked(node.Expression, values.NoteNamed));
+
     // A provider has to translate a query, and cannot do that with a check in it. So its values are checked now, and it stays as it is.
     protected override Expression VisitUnary(UnaryExpression node)
     {

@@ -12,14 +12,17 @@ namespace Swim.EntityFrameworkCore.Writing;
 internal static partial class CopiedIds
 {
     /// <exception cref="InvalidOperationException">A 0 is named after an entity that waits for its ID, as <c>orderId</c> is.</exception>
-    public static void Check(DbContext db, Submission submission, bool mayHaveCopies, Action<string> warn)
+    public static void Check(DbContext db, Submission submission, GeneratedValues generated, Action<string> warn)
     {
         var request = submission.Request;
         var zeros = ZeroId().Matches(request.InputJson).Select(static match => Letters(match.Groups["name"].Value)).ToHashSet();
+        // The members of entities are not copies, and have been checked already.
+        zeros.ExceptWith(generated.WrittenKeys.Select(Letters));
         if (zeros.Count == 0 && request.InputJson != "0" && !LoneZero().IsMatch(request.IdempotencyKey)) return;
         var unsaved = db.ChangeTracker.Entries().Where(static entry => entry.State == EntityState.Added)
             .SelectMany(static entry => entry.Properties).Where(static value => value.IsTemporary && value.Metadata.IsPrimaryKey())
             .Select(static value => value.Metadata).Distinct().ToList();
+        var mayHaveCopies = generated.MayHaveCopies && !generated.HasLiteralZero;
         if (mayHaveCopies && unsaved.Find(key => zeros.Contains(UsualNameOf(key))) is { } copied) throw GeneratedValues.Refusal(copied);
         if (unsaved is not [var first, ..]) return;
         warn($"{submission.Name} has a 0 in its key or as an ID, while a new {first.DeclaringType.ClrType.Name} still waits for its ID. "

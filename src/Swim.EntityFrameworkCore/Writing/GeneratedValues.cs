@@ -6,16 +6,29 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>Refuses the values of one call that the database has not generated yet. Otherwise the job would run for order 0.</summary>
+/// <summary>A property that a call uses. If it turns out to have no value yet, <paramref name="Report"/> throws or warns.</summary>
+internal readonly record struct UsedValue(object Entity, IProperty Property, Action<IProperty> Report);
+
+/// <summary>
+/// Finds the values of one call that the database has not generated yet, so that no job runs for order 0. A value that the lambda picks
+/// out is rejected. One that only travels inside an entity gets a warning, because the handler may never read it.
+/// </summary>
 internal sealed class GeneratedValues(DbContext db, Action<string> warn)
 {
     public const string Advice = "Begin a transaction, call SaveChanges, then Enqueue, then SaveChanges again, and commit. "
         + "Or use a value that the application makes, such as a Guid.";
 
-    private readonly List<(object Entity, IProperty Property)> _changeable = [];
+    private readonly List<UsedValue> _changeable = [];
+    private readonly HashSet<object?> _named = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>True if values that only travel inside an entity are rejected too.</summary>
+    public bool IsStrict { get; init; }
+
+    /// <summary>The JSON names of the unsaved keys and foreign keys that were written as members of entities.</summary>
+    public HashSet<string> WrittenKeys { get; } = [];
 
     /// <summary>Values that are wrong only if their entity is added later. Otherwise it is plain data, for the handler to save.</summary>
-    public List<(object Entity, IProperty Property)> Untracked { get; } = [];
+    public List<UsedValue> Untracked { get; } = [];
 
     /// <summary>True if the call uses a value that was made before it, into which an ID may have been copied.</summary>
     public bool MayHaveCopies { get; private set; }
@@ -26,21 +39,25 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     public static InvalidOperationException Refusal(IProperty property) =>
         new($"{NameOf(property)} has no value yet: the database generates it. {Advice}");
 
-    /// <summary>Refuses those of <see cref="Untracked"/> whose entities the context is going to insert.</summary>
-    public static void CheckStillUntracked(DbContext db, List<(object Entity, IProperty Property)> values)
+    /// <summary>Reports those of <see cref="Untracked"/> whose entities the context is going to insert.</summary>
+    public static void CheckStillUntracked(DbContext db, List<UsedValue> values)
     {
         // An entity that was put into a collection of a tracked one is added only when changes are detected.
         if (values.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
         using var pause = new DetectionPause(db);
-        if (values.Find(one => db.Entry(one.Entity).State == EntityState.Added).Property is { } added) throw Refusal(added);
+        foreach (var added in values.Where(one => db.Entry(one.Entity).State == EntityState.Added)) added.Report(added.Property);
     }
+
+    /// <summary>Records an object that the lambda itself wraps, as in <c>new Placed(order)</c>. Its key counts as picked out.</summary>
+    public void NoteNamed(object? value) => _named.Add(value);
 
     public void NoteVariable(object? value) => MayHaveCopies |= value is not (null or DbContext) && TypeOf(value) is null;
 
     /// <summary>Checks an argument that may be an entity.</summary>
     public void CheckKeyOf(object? value)
     {
-        foreach (var key in TypeOf(value)?.FindPrimaryKey()?.Properties ?? []) CheckRead(value, key.Name);
+        if (TypeOf(value) is not { } type || type.IsOwned()) return;
+        foreach (var key in type.FindPrimaryKey()!.Properties) CheckRead(value, key.Name);
     }
 
     /// <summary>Checks a member that the lambda reads itself.</summary>
@@ -50,11 +67,17 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         if (type.IsOwned() && property.IsShadowProperty()) return;
         var isGeneratedKey = !type.IsOwned() && property.IsPrimaryKey() && property.ValueGenerated.HasFlag(ValueGenerated.OnAdd);
         if (isGeneratedKey && !ValueOf(value!, property).EntityEntry.IsKeySet) throw Refusal(property);
-        Check(value!, property);
+        Check(value!, property, Reject);
     }
 
     /// <summary>Checks what a method reads of the value that it gets at that position. Its own object has position 0.</summary>
     public void CheckPassed(object? value, MethodBase method, int position)
+    {
+        if (method is ConstructorInfo) NoteNamed(value);
+        CheckPassed(value, method, position, Reject);
+    }
+
+    private void CheckPassed(object? value, MethodBase method, int position, Action<IProperty> report)
     {
         if (TypeOf(value) is not { } type) return;
         var reads = MemberReads.Of(value!.GetType(), method, position);
@@ -62,7 +85,7 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         {
             if (!reads.TryGetValue(property.Name, out var isCertain) && !reads.TryGetValue(property.FieldInfo?.Name ?? "", out isCertain))
                 continue;
-            if (isCertain) Check(value, property);
+            if (isCertain) Check(value, property, report);
             else if (IsUnsaved(ValueOf(value, property))) warn($"{method.Name} may read {NameOf(property)}, which is unset. {Advice}");
         }
     }
@@ -71,10 +94,10 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     public void CheckChanges()
     {
         if (_changeable.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
-        foreach (var (entity, property) in _changeable)
+        foreach (var (entity, property, report) in _changeable)
         {
             var value = ValueOf(entity, property);
-            if (value.IsTemporary) throw Refusal(property);
+            if (value.IsTemporary) report(property);
             if (value.EntityEntry.State == EntityState.Modified && property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate))
                 warn($"{NameOf(property)} is passed as it is now, and the database may change it in this save. {Advice}");
         }
@@ -86,15 +109,21 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     public void CheckWritten(object value, JsonTypeInfo contract)
     {
         if (TypeOf(value) is not { } type) return;
-        var members = contract.Properties.Where(static one => one.Get is not null).Select(static one => one.AttributeProvider);
-        foreach (var member in members.OfType<MemberInfo>())
+        var needsKey = _named.Contains(value) && !type.IsOwned();
+        foreach (var written in contract.Properties)
         {
+            if (written is not { Get: not null, AttributeProvider: MemberInfo member }) continue;
             var property = type.FindProperty(member.Name);
+            if (property is null && member is PropertyInfo { GetMethod: { } computed }) CheckPassed(value, computed, 0, ReportMember);
             // A row version is in every copy of an entity, and out of date after any save.
-            if (property is { IsConcurrencyToken: false }) Check(value, property);
-            else if (property is null && member is PropertyInfo { GetMethod: { } computed }) CheckPassed(value, computed, 0);
+            if (property is not { IsConcurrencyToken: false }) continue;
+            Check(value, property, needsKey && property.IsPrimaryKey() ? Reject : ReportMember);
+            if ((property.IsKey() || property.IsForeignKey()) && Equals(written.Get(value), property.Sentinel))
+                WrittenKeys.Add(written.Name);
         }
     }
+
+    private static void Reject(IProperty property) => throw Refusal(property);
 
     private static string NameOf(IProperty property) => $"{property.DeclaringType.ClrType.Name}.{property.Name}";
 
@@ -117,15 +146,22 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         return db.Entry(entity).Property(property);
     }
 
-    private void Check(object entity, IProperty property)
+    private void ReportMember(IProperty property)
+    {
+        if (IsStrict) Reject(property);
+        warn($"{NameOf(property)} has no value yet, because the database generates it. If the handler reads it: {Advice}");
+    }
+
+    private void Check(object entity, IProperty property, Action<IProperty> report)
     {
         if (property.ValueGenerated == ValueGenerated.Never && !property.IsForeignKey()) return;
         var value = ValueOf(entity, property);
         var entry = value.EntityEntry;
-        if (property.IsForeignKey() || property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)) _changeable.Add((entity, property));
+        var used = new UsedValue(entity, property, report);
+        if (property.IsForeignKey() || property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)) _changeable.Add(used);
         var isUnset = property.IsForeignKey() && !property.IsNullable && Equals(value.CurrentValue, property.Sentinel);
-        if (IsUnsaved(value)) throw Refusal(property);
-        if (entry.State == EntityState.Detached && (isUnset || IsGeneratedByInsert(value))) Untracked.Add((entity, property));
+        if (IsUnsaved(value)) report(property);
+        if (entry.State == EntityState.Detached && (isUnset || IsGeneratedByInsert(value))) Untracked.Add(used);
     }
 
     private IEntityType? TypeOf(object? value) =>

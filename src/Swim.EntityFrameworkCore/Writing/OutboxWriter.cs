@@ -32,6 +32,7 @@ internal sealed record OutboxWriter
     private readonly ConcurrentDictionary<string, bool> _told = new();
     private readonly RelayDirectory? _relays;
     private readonly ClientJson _json;
+    private readonly List<OutboxSetup> _setups;
 
     public OutboxWriter(IServiceProvider? services, RelayDirectory? relays)
     {
@@ -41,6 +42,7 @@ internal sealed record OutboxWriter
         Surroundings = services is null ? Surroundings.None : Surroundings.Of(services);
         _json = new ClientJson(chosen, loggers.CreateLogger<SwimClient>()) { OfOwnHandlers = Surroundings.HandlerJson };
         _relays = relays;
+        _setups = [.. services?.GetServices<OutboxSetup>() ?? []];
     }
 
     public ILogger Log { get; }
@@ -61,7 +63,7 @@ internal sealed record OutboxWriter
                 $"{db.GetType().Name} has no outbox. Call modelBuilder.AddSwimOutbox() in OnModelCreating, and add a migration.");
         }
 
-        var services = ServicesOf(db);
+        var services = ServicesOf(db) ?? EnqueueScope.Current?.Services;
         if (services?.GetService<OutboxApplication>() is { } application) return application.Writer;
         return services?.GetService<IOptions<SwimClientOptions>>() is { } key
             ? WithoutRelay.GetValue(key, _ => new OutboxWriter(services, null))
@@ -77,7 +79,7 @@ internal sealed record OutboxWriter
     public void AddJob(DbContext db, LambdaExpression lambda, JobOptions options)
     {
         ArgumentNullException.ThrowIfNull(lambda);
-        var generated = new GeneratedValues(db, Warn);
+        var generated = GeneratedValuesOf(db);
         var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
         foreach (var value in call.Values) generated.CheckKeyOf(value);
         // The relay may be late, and that must not lengthen the delay.
@@ -89,7 +91,7 @@ internal sealed record OutboxWriter
     public void AddFlow<TIn, TOut>(DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions options)
     {
         ArgumentNullException.ThrowIfNull(flow);
-        var generated = new GeneratedValues(db, Warn);
+        var generated = GeneratedValuesOf(db);
         generated.CheckKeyOf(input);
         generated.NoteVariable(input);
         options = options.For(_json);
@@ -113,7 +115,10 @@ internal sealed record OutboxWriter
     }
 
     private static IServiceProvider? ServicesOf(DbContext db) =>
-        db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+        ContextScopes.Find(db) ?? db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+
+    private GeneratedValues GeneratedValuesOf(DbContext db) =>
+        new(db, Warn) { IsStrict = _setups.Exists(setup => setup.Options.RejectsUnsavedMembers && setup.Context.IsInstanceOfType(db)) };
 
     private void Warn(string reason)
     {
@@ -135,7 +140,7 @@ internal sealed record OutboxWriter
         if (pending.IsWorthSearching(submission.Name!))
         {
             generated.CheckChanges();
-            CopiedIds.Check(db, submission, generated.MayHaveCopies && !generated.HasLiteralZero, Warn);
+            CopiedIds.Check(db, submission, generated, Warn);
         }
 
         var row = RowOf(db, submission);

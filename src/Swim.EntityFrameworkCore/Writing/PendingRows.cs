@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Swim.EntityFrameworkCore.Writing;
@@ -41,7 +40,7 @@ internal sealed class PendingRows(DbContext db)
     /// <summary>False once many unsaved rows of this name have passed the same checks.</summary>
     public bool IsWorthSearching(string name) => _counts.GetValueOrDefault(name) < SearchesMax;
 
-    public void Add(SwimOutboxRow row, IReadOnlyList<(object Entity, IProperty Property)> untracked)
+    public void Add(SwimOutboxRow row, IReadOnlyList<UsedValue> untracked)
     {
         _counts[row.Name] = _counts.GetValueOrDefault(row.Name) + 1;
         var transaction = TransactionState.Of(db);
@@ -112,5 +111,5 @@ internal sealed class PendingRows(DbContext db)
 
     private sealed record Pending(
         SwimOutboxRow Row, TransactionState? RestsOn, ExecutionStrategy? Strategy,
-        IReadOnlyList<(object Entity, IProperty Property)> Untracked);
+        IReadOnlyList<UsedValue> Untracked);
 }

@@ -5,20 +5,24 @@ using Swim.EntityFrameworkCore;
 
 namespace Swim.Application.Tests.Outbox;
 
-/// <summary>A value that the database has yet to generate is refused wherever it stands, and passes once it is there.</summary>
+/// <summary>With RejectsUnsavedMembers, a value that the database has yet to generate is rejected anywhere in an argument.</summary>
 [Collection(nameof(Databases))]
 [Trait("Speed", "Slow")]
 public sealed class GeneratedValueTests : IDisposable
 {
-    private readonly BillingDb _db = new();
+    private readonly ServiceProvider _services = new ServiceCollection().AddLogging().AddDbContext<BillingDb>()
+        .AddOutbox<BillingDb>(static outbox => outbox.RejectsUnsavedMembers = true).BuildServiceProvider();
+
+    private readonly BillingDb _db;
 
     public GeneratedValueTests()
     {
+        _db = _services.GetRequiredService<BillingDb>();
         _db.Database.OpenConnection();
         _db.Database.EnsureCreated();
     }
 
-    public void Dispose() => _db.Dispose();
+    public void Dispose() => _services.Dispose();
 
     [Fact]
     public void It_is_found_in_any_place_of_an_argument()

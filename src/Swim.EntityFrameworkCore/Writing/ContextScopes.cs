@@ -1,0 +1,71 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>
+/// Remembers which scope a context was resolved from. EF Core records that only in the context's options, which pools and factories
+/// share between all scopes.
+/// </summary>
+internal static class ContextScopes
+{
+    private const string PoolNamespace = "Microsoft.EntityFrameworkCore.Internal";
+
+    private static readonly ConditionalWeakTable<DbContext, Owner> Owners = [];
+
+    /// <summary>Returns null if the scope is unknown. The ID of a pooled context changes each time that it is rented.</summary>
+    public static IServiceProvider? Find(DbContext db) =>
+        Owners.TryGetValue(db, out var owner) && owner.Id == db.ContextId && owner.Scope.TryGetTarget(out var scope) ? scope : null;
+
+    /// <summary>Wraps the existing scoped registrations of the context, and prepares for a later <c>AddDbContextPool</c>.</summary>
+    public static void Track<TContext>(IServiceCollection services)
+        where TContext : DbContext
+    {
+        var hasScopedOptions =
+            services.LastOrDefault(static service => service.ServiceType == typeof(DbContextOptions<TContext>))?.Lifetime
+            == ServiceLifetime.Scoped;
+        for (var index = 0; index < services.Count; index++)
+        {
+            var service = services[index];
+            if (service.ServiceType != typeof(TContext) || service.IsKeyedService) continue;
+            if (service.Lifetime != ServiceLifetime.Singleton && FactoryOf(service, hasScopedOptions) is { } create)
+                services[index] = new(typeof(TContext), scope => Remember(create(scope), scope), service.Lifetime);
+        }
+
+        TrackPool(services, typeof(TContext));
+    }
+
+    // The container keeps creating a context that gets scoped options, or that has several constructors to choose from.
+    private static Func<IServiceProvider, object>? FactoryOf(ServiceDescriptor service, bool hasScopedOptions)
+    {
+        if (service.ImplementationType is not { } type) return service.ImplementationFactory;
+        if (type.GetConstructors() is not [var only]) return null;
+        var takesOptions = only.GetParameters().Any(static parameter => parameter.ParameterType.IsAssignableTo(typeof(DbContextOptions)));
+        return hasScopedOptions && takesOptions ? null : scope => ActivatorUtilities.CreateInstance(scope, type);
+    }
+
+    // A scope rents its pooled context through a lease service, which AddDbContextPool registers only if it is missing. The lease is an
+    // internal API, so it is looked up by name. If EF Core changes it, the scope is unknown and enqueueing logs a warning.
+    private static void TrackPool(IServiceCollection services, Type context)
+    {
+        var contract = typeof(DbContext).Assembly.GetType($"{PoolNamespace}.IScopedDbContextLease`1")?.MakeGenericType(context);
+        var type = typeof(DbContext).Assembly.GetType($"{PoolNamespace}.ScopedDbContextLease`1")?.MakeGenericType(context);
+        if (type is null || contract?.GetProperty("Context") is not { } rented) return;
+        services.AddScoped(contract, scope =>
+        {
+            var lease = ActivatorUtilities.CreateInstance(scope, type);
+            Remember(rented.GetValue(lease)!, scope);
+            return lease;
+        });
+    }
+
+    private static object Remember(object context, IServiceProvider scope)
+    {
+        if (context is DbContext db && Find(db) != scope) Owners.AddOrUpdate(db, new Owner(db.ContextId, new(scope)));
+        return context;
+    }
+
+    // The reference is weak, so that an idle context in a pool doesn't keep the services of its last request alive.
+    private sealed record Owner(DbContextId Id, WeakReference<IServiceProvider> Scope);
+}

@@ -1,0 +1,151 @@
+using System.Transactions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging;
+using Swim.Application.Tests.Jobs;
+using Swim.Client.Workflows;
+using Swim.Cluster.Tests;
+using Swim.EntityFrameworkCore;
+
+namespace Swim.Application.Tests.Outbox;
+
+/// <summary>A job that runs as one tenant opens a scope for each of two others, and enqueues work there.</summary>
+[Collection(nameof(Databases))]
+[Trait("Speed", "Slow")]
+public sealed class CallerScopeTests(Databases databases) : IDisposable
+{
+    private static readonly string[] TenantIds = ["north", "south"];
+
+    private readonly KeptLines _log = new();
+    private string _connection = "";
+
+    public void Dispose() => _log.Dispose();
+
+    [Theory]
+    [InlineData("jobs", "scoped"), InlineData("context", "scoped"), InlineData("context", "pool"), InlineData("context", "late pool")]
+    [InlineData("context", "factory"), InlineData("context", "pooled factory"), InlineData("context", "lambda")]
+    [InlineData("factory", "scoped factory"), InlineData("headers", "scoped")]
+    public async Task A_known_scope_is_used_without_a_warning(string way, string registration)
+    {
+        Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: false));
+        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2090 and <= 2093);
+    }
+
+    [Theory]
+    [InlineData("client", "scoped"), InlineData("batch", "scoped"), InlineData("flow", "scoped"), InlineData("method", "scoped")]
+    [InlineData("document", "scoped"), InlineData("factory", "factory"), InlineData("factory", "pooled factory")]
+    [InlineData("new", "scoped"), InlineData("context", "late factory")]
+    public async Task An_unknown_scope_can_be_passed_and_otherwise_gets_one_warning(string way, string registration)
+    {
+        Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: true));
+        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2090 and <= 2093);
+
+        await RunAsync(way, registration, isExplicit: false);
+        Assert.Contains("EnqueueScope.Begin", Assert.Single(_log.All, static line => line.Event is 2090 or 2092).Text);
+    }
+
+    [Theory, InlineData("jobs"), InlineData("client"), InlineData("batch"), InlineData("flow"), InlineData("document")]
+    public async Task A_direct_call_in_a_transaction_scope_gets_one_warning(string way)
+    {
+        await using var cluster = Clusters.Mailing(out _, swim => swim.Services.AddSingleton<ILoggerProvider>(_log));
+        await cluster.SettleAsync();
+        using var transaction = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+        using (new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled))
+            await EnqueueAsync(way, cluster.Services);
+        Assert.DoesNotContain(_log.All, static line => line.Event == 2093);
+
+        await EnqueueAsync(way, cluster.Services);
+        Assert.Single(_log.All, static line => line.Event == 2093);
+        transaction.Complete();
+        await EnqueueAsync(way, cluster.Services);
+        Assert.Single(_log.All, static line => line.Event == 2093);
+    }
+
+    [Fact]
+    public async Task A_pooled_context_forgets_the_scope_of_its_previous_user()
+    {
+        _connection = await databases.NewAsync(Databases.Sqlite);
+        await using var cluster = Clusters.Mailing(out var journal, swim => Register(swim.AddTenants().Services, "pooled factory"));
+        await using (var scope = cluster.Services.ScopeOf("north")) scope.ServiceProvider.GetRequiredService<ShopDb>();
+
+        await EnqueueAsync("factory", cluster.Services);
+        await cluster.SettleAsync();
+
+        Assert.Equal(["mail:send for nobody"], journal.Attempts());
+    }
+
+    private static Task<int> SaveAsync(ShopDb db)
+    {
+        db.Enqueue<Mailer>(m => m.Send(7));
+        return db.SaveChangesAsync();
+    }
+
+    private static JobOptions For(string tenant) => new() { Headers = new Dictionary<string, string> { ["tenant"] = tenant } };
+
+    private async Task<IEnumerable<string>> RunAsync(string way, string registration, bool isExplicit)
+    {
+        _connection = await databases.NewAsync(Databases.Sqlite);
+        await using var cluster = Clusters.Mailing(out var journal, swim => Register(
+            swim.AddTenants().AddTasks<Runner>().AddWorkflows<Sending>().Services
+                .AddSingleton<ILoggerProvider>(_log).AddSingleton<Func<IServiceProvider, Task>>(services => EnqueueAsync(way, services)),
+            registration));
+        await cluster.Client.EnqueueAsync<Runner>(r => r.RunAsync(isExplicit), For("admin"));
+        await cluster.SettleAsync();
+        return journal.Attempts().Skip(1).Select(static line => line.Split(' ')[^1]).Order();
+    }
+
+    private async Task EnqueueAsync(string way, IServiceProvider services)
+    {
+        var client = services.GetRequiredService<SwimClient>();
+        var batch = client.NewBatch();
+        if (way == "batch") batch.Enqueue<Mailer>(m => m.Send(7));
+        await using var own = way == "factory"
+            ? await services.GetRequiredService<IDbContextFactory<ShopDb>>().CreateDbContextAsync()
+            : ShopDb.Open(_connection);
+        Task call = way switch
+        {
+            "jobs" => services.GetRequiredService<ISwimJobs>().EnqueueAsync<Mailer>(m => m.Send(7)),
+            "client" => client.EnqueueAsync<Mailer>(m => m.Send(7)),
+            "headers" => client.EnqueueAsync<Mailer>(m => m.Send(7), For(services.GetRequiredService<Tenant>().Id!)),
+            "batch" => batch.SubmitAsync(),
+            "flow" => client.StartAsync(Flow.Step((Mailer m, int order) => m.Send(order, "en", default)), 7),
+            "method" => client.EnqueueAsync<Sending>(s => s.RunAsync()),
+            "document" => client.StartAsync("""tasks: [{ id: a, tool: "mail:send", arguments: { orderId: 7 } }]"""),
+            "context" => SaveAsync(services.GetRequiredService<ShopDb>()),
+            _ => SaveAsync(own),
+        };
+        await call;
+    }
+
+    private IServiceCollection Register(IServiceCollection services, string registration) => (registration switch
+    {
+        "pool" => services.AddDbContextPool<ShopDb>(Connect),
+        "late pool" => services.AddOutbox<ShopDb>().AddDbContextPool<ShopDb>(Connect),
+        "factory" => services.AddDbContextFactory<ShopDb>(Connect),
+        "late factory" => services.AddOutbox<ShopDb>().AddDbContextFactory<ShopDb>(Connect),
+        "scoped factory" => services.AddDbContextFactory<ShopDb>(Connect, ServiceLifetime.Scoped),
+        "pooled factory" => services.AddPooledDbContextFactory<ShopDb>(Connect),
+        "lambda" => services.AddScoped(_ => ShopDb.Open(_connection)),
+        _ => services.AddDbContext<ShopDb>(Connect),
+    }).AddOutbox<ShopDb>();
+
+    private void Connect(DbContextOptionsBuilder options) => ShopDb.Connect(options, _connection);
+
+    public sealed class Runner(IServiceProvider services, Func<IServiceProvider, Task> enqueue)
+    {
+        [SwimTask("tenants:all")]
+        public async Task RunAsync(bool isExplicit)
+        {
+            foreach (var tenant in TenantIds)
+            {
+                await using var scope = services.ScopeOf(tenant);
+                using (isExplicit ? EnqueueScope.Begin(scope.ServiceProvider) : null) await enqueue(scope.ServiceProvider);
+            }
+        }
+    }
+
+    public sealed class Sending(WorkflowContext workflow)
+    {
+        [SwimWorkflow("sending")]
+        public async Task RunAsync() => await workflow.CallAsync((Mailer m) => m.Send(7));
+    }
+}
