@@ -34,6 +34,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
     [InlineData("client", "scoped"), InlineData("batch", "scoped"), InlineData("flow", "scoped"), InlineData("method", "scoped")]
     [InlineData("document", "scoped"), InlineData("factory", "factory"), InlineData("factory", "pooled factory")]
     [InlineData("new", "scoped"), InlineData("context", "late factory")]
+    [Trait("Speed", "Long")]
     public async Task An_unknown_scope_can_be_passed_and_otherwise_gets_one_warning(string way, string registration)
     {
         Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: true));
