@@ -16,6 +16,7 @@ public sealed partial class SwimClient
     {
         Submission.CheckKeyOfCancel(key);
         Surroundings.Hooks.OnCancelled(key);
+        EnqueueWarnings.CheckTransaction("a cancellation");
         var request = new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Draw(Surroundings), CallIsNew = true };
         return [.. (await SendCancelAsync(request, cancel).ConfigureAwait(false)).WorkflowIds];
     }

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Swim.EntityFrameworkCore.Writing;
@@ -41,7 +40,7 @@ internal sealed class PendingRows(DbContext db)
     /// <summary>False once many unsaved rows of this name have passed the same checks.</summary>
     public bool IsWorthSearching(string name) => _counts.GetValueOrDefault(name) < SearchesMax;
 
-    public void Add(SwimOutboxRow row, V1.SubmitWorkflowRequest request, IReadOnlyList<(object Entity, IProperty Property)> untracked)
+    public void Add(SwimOutboxRow row, V1.SubmitWorkflowRequest request, IReadOnlyList<UsedValue> untracked)
     {
         _counts[row.Name] = _counts.GetValueOrDefault(row.Name) + 1;
         var transaction = TransactionState.Of(db);
@@ -117,7 +116,7 @@ internal sealed class PendingRows(DbContext db)
 
     private sealed record Pending(
         SwimOutboxRow Row, TransactionState? RestsOn, ExecutionStrategy? Strategy,
-        IReadOnlyList<(object Entity, IProperty Property)> Untracked)
+        IReadOnlyList<UsedValue> Untracked)
     {
         /// <summary>The row's request if the key rules apply to it, and null otherwise.</summary>
         public V1.SubmitWorkflowRequest? KeyedRequest { get; init; }
