@@ -25,6 +25,12 @@ public sealed class OutboxOptions
     public bool? AnnouncesCluster { get; set; }
 
     /// <summary>
+    /// Whether the relay adopts abandoned rows from a program that never reached a node and had another environment or cluster name, such
+    /// as an import tool. It never does so after it has seen another cluster use the database. The default is true.
+    /// </summary>
+    public bool AdoptsUnassignedRows { get; set; } = true;
+
+    /// <summary>
     /// Gets or sets a value indicating whether <c>Enqueue</c> throws if an argument contains an entity with any member that the database
     /// has yet to generate. By default it logs warning 2034, because the handler may never read that member.
     /// </summary>

@@ -66,7 +66,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
 
     private HeldRows Held => field ??= new HeldRows(Name, log);
 
-    private ForeignRows Foreign => field ??= new ForeignRows(Name, log);
+    private ForeignRows Foreign => field ??= new(Name, log) { AdoptsUnassignedRows = setup.Options.AdoptsUnassignedRows };
 
     private SecondCluster Second => field ??= new SecondCluster(setup, Name, Announces, NowMs, log);
 

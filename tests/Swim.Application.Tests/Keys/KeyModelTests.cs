@@ -68,7 +68,6 @@ public sealed class KeyModelTests(Databases databases)
         await using var second = shop.Services.CreateAsyncScope();
         ShopDb[] contexts = [first.ServiceProvider.GetRequiredService<ShopDb>(), second.ServiceProvider.GetRequiredService<ShopDb>()];
         var run = new Run(shop, control, contexts, rules, endings ?? Enum.GetValues<Ending>());
-        control.Time = shop.Time;
         await shop.SettleAsync();
         foreach (var (step, choice) in steps) await run.TakeAsync(Steps[step % Steps.Length], choice);
         return control.Started;
@@ -76,26 +75,31 @@ public sealed class KeyModelTests(Databases databases)
 
     internal sealed class Control
     {
-        public TimeProvider Time { get; set; } = TimeProvider.System;
+        /// <summary>The delayed job that the running handler waits for. That is the only wait that a test cluster allows.</summary>
+        public string Gate { get; set; } = "";
 
         public List<int> Started { get; } = [];
 
         public string LastJob { get; set; } = "";
 
-        public (Ending Ending, KeyCall Next)? Order { get; set; }
+        public (Ending Ending, KeyCall Next) Order { get; set; }
     }
 
-    internal sealed class Prices(Control control, ISwimJobs jobs)
+    internal sealed class Prices(Control control, SwimClient jobs)
     {
+        [SwimTask("prices:gate")]
+        public void OpenGate() => control.Gate = "";
+
         // It ignores cancellation, so the next job has to wait for it.
         [SwimTask("prices:publish")]
         public async Task PublishAsync(int argument, TaskContext task)
         {
             control.Started.Add(argument);
             control.LastJob = task.WorkflowId;
-            while (control.Order is null) await Task.Delay(TimeSpan.FromMilliseconds(300), control.Time);
-            var (ending, next) = control.Order.Value;
-            control.Order = null;
+            var gate = await jobs.EnqueueAsync<Prices>(p => p.OpenGate(), new() { Delay = TimeSpan.FromDays(30) });
+            control.Gate = gate.Id;
+            await gate.EndAsync();
+            var (ending, next) = control.Order;
             if (ending == Ending.EnqueueNext) await jobs.EnqueueAsync<Prices>(p => p.PublishAsync(next.Argument, default!), OptionsOf(next));
             else if (ending != Ending.Succeed) throw new TaskFailedException("DOWN", "down") { Retryable = ending == Ending.RetryLater };
         }
@@ -166,6 +170,7 @@ public sealed class KeyModelTests(Databases databases)
             {
                 _model.End(ending, next);
                 control.Order = (ending, next);
+                await shop.Client.RescheduleAsync(new() { WorkflowId = control.Gate });
             }
             else if (control.LastJob.Length > 0)
             {

@@ -46,6 +46,19 @@ public sealed class ToolRowTests(Databases databases)
         Assert.Contains("They belong to a cluster with another name or environment", await staging.ProblemAsync());
     }
 
+    [Fact]
+    public async Task The_rows_stay_if_adoption_is_turned_off()
+    {
+        var connection = await databases.NewAsync(Databases.Sqlite);
+        await RunToolAsync(connection, isNode: true);
+        await using var staging = Shops.Start(
+            connection, environment: "Staging", more: static swim => swim.AddOutbox<ShopDb>(static o => o.AdoptsUnassignedRows = false));
+
+        await staging.AdvanceAsync(TimeSpan.FromMinutes(15));
+
+        Assert.Single(staging.Db().Rows());
+    }
+
     private static async Task RunToolAsync(string connection, bool isNode)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = Environments.Production });
