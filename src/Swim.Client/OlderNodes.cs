@@ -1,9 +1,10 @@
 using Grpc.Core;
+using Swim.Client.Syntax;
 using Swim.V1;
 
 namespace Swim.Client;
 
-/// <summary>Makes nodes before version 0.5 refuse what they would otherwise ignore, and explains their refusals.</summary>
+/// <summary>Makes older nodes refuse what they would otherwise ignore, and explains their refusals.</summary>
 internal static class OlderNodes
 {
     /// <summary>The same as <c>json</c>, except that older nodes do not know it.</summary>
@@ -32,6 +33,13 @@ internal static class OlderNodes
             ? TooOld("key rules, headers, continuations or failure handlers", refusal)
             : null;
 
+    /// <summary>Does the same for a schedule. A node that doesn't know dialects quotes the prefix as part of the expression.</summary>
+    public static SwimException? Explain(SwimException refusal, CreateScheduleRequest request) =>
+        ScheduleSyntax.Split(request.Cron).Dialect is [_, ..] dialect
+        && refusal.Message.Contains($"cron '{dialect}", StringComparison.OrdinalIgnoreCase)
+            ? TooOld("cron dialects", refusal, "0.6")
+            : ExplainFormat(refusal, request.Format);
+
     /// <summary>Awaits a call that older nodes do not have. <paramref name="feature"/> names it in their refusal.</summary>
     public static async Task<T> AwaitAsync<T>(Task<T> call, string feature)
     {
@@ -53,8 +61,8 @@ internal static class OlderNodes
         _ => format,
     };
 
-    private static SwimException TooOld(string feature, SwimException refusal) => new(
+    private static SwimException TooOld(string feature, SwimException refusal, string version = "0.5") => new(
         StatusCode.FailedPrecondition, SwimErrorCodes.MemberTooOld,
-        $"The node is older than version 0.5, and does not know {feature}. Upgrade all nodes to 0.5 first.", retryable: false,
+        $"The node is older than version {version}, and does not know {feature}. Upgrade all nodes to {version} first.", retryable: false,
         inner: refusal);
 }

@@ -1,3 +1,4 @@
+using Swim.Client.Jobs;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -5,19 +6,30 @@ namespace Swim.Client;
 /// <content>Schedules and namespaces. Each call throws <see cref="SwimException"/> as its .proto file says.</content>
 public sealed partial class SwimClient
 {
-    /// <summary>Saves a schedule. With <c>DryRun</c> it only returns the next ticks.</summary>
+    private readonly ScheduleWarnings _scheduleWarnings = new();
+
+    /// <summary>Saves a schedule, and logs its warnings. With <c>DryRun</c> it only returns the next ticks.</summary>
     public async Task<Schedule> CreateScheduleAsync(CreateScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        return await SaveScheduleAsync(request, [.. request.Headers.Keys], cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Saves a schedule. A change to a header that is not in <paramref name="explicitHeaders"/> gets a warning.</summary>
+    internal async Task<Schedule> SaveScheduleAsync(
+        CreateScheduleRequest request, IEnumerable<string> explicitHeaders, CancellationToken cancel)
+    {
         request = request.Clone();
         OlderNodes.Guard(request);
         try
         {
-            return await _caller.CallAsync(
+            var saved = await _caller.CallAsync(
                 (to, call) => new Schedules.SchedulesClient(to).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel)
                 .ConfigureAwait(false);
+            if (!request.DryRun) _scheduleWarnings.Log(_caller.Log, request.Namespace, saved, explicitHeaders);
+            return saved;
         }
-        catch (SwimException refusal) when (OlderNodes.ExplainFormat(refusal, request.Format) is { } tooOld)
+        catch (SwimException refusal) when (OlderNodes.Explain(refusal, request) is { } tooOld)
         {
             throw tooOld;
         }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Swim.Cli.Commands;
+using Swim.Core.Workflows;
 using Swim.V1;
 
 namespace Swim.Cli.Schedules;
@@ -12,6 +13,7 @@ internal sealed class CreateScheduleCommand(Command command)
     private readonly InputOption _input = new(command);
     private readonly Option<string> _cron =
         Text(command, "--cron", "CRON", "When, such as \"0 2 * * *\", \"@every 90s\" or @never. Required.");
+    private readonly Option<string> _dialect = Text(command, "--dialect", "NAME", "Reads --cron as hangfire or quartz does.");
     private readonly Option<string> _zone = Text(command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
     private readonly Option<string> _jitter = Text(command, "--jitter", "TIME", "Each run starts up to this long after its tick.");
     private readonly Option<string> _overlap = Text(command, "--overlap", "POLICY", "skip (default), queue, cancel_running or allow.");
@@ -50,16 +52,26 @@ internal sealed class CreateScheduleCommand(Command command)
         if (!run.IsJson) ScheduleText.Write(run.Terminal.Out, schedule);
         ScheduleText.WriteWarnings(run.Terminal.Error, schedule);
         if (!request.DryRun) schedule = await run.AskAsync(run.Client.CreateScheduleAsync(request, cancel)).ConfigureAwait(false);
+        ScheduleText.WriteRemovedHeaders(run.Terminal.Error, schedule.ChangedHeaders.Except(request.Headers.Keys));
         run.Print(
             schedule, (writer, saved) => writer.WriteLine(request.DryRun ? "not saved" : saved.Paused ? "saved; it is paused" : "saved"));
         return ExitCode.Ok;
+    }
+
+    // The node rejects an unknown dialect, and lists those that it knows.
+    private string CronOf(ParseResult parsed)
+    {
+        var (name, cron) = (parsed.GetValue(_dialect)!, parsed.GetValue(_cron)!);
+        return name.Equals("default", StringComparison.OrdinalIgnoreCase)
+            ? cron
+            : ScheduleSyntax.InDialect(ScheduleSyntax.DialectNamed(name) ?? name, cron);
     }
 
     private CreateScheduleRequest Request(ParseResult parsed, ScheduleRequest named) => new()
     {
         Namespace = named.Namespace,
         Name = named.Name,
-        Cron = parsed.GetValue(_cron),
+        Cron = CronOf(parsed),
         TimeZone = parsed.GetValue(_zone),
         Jitter = parsed.GetValue(_jitter),
         Overlap = parsed.GetValue(_overlap),

@@ -17,6 +17,12 @@ internal static class ScheduleText
         foreach (var warning in schedule.Warnings) error.WriteLine(Printable.Line($"swim: warning: {warning}"));
     }
 
+    public static void WriteRemovedHeaders(TextWriter error, IEnumerable<string> names)
+    {
+        foreach (var name in names)
+            error.WriteLine(Printable.Line($"swim: warning: The header '{name}' was removed. To keep it, save again with --header."));
+    }
+
     public static void WriteList(TextWriter writer, ListSchedulesResponse list)
     {
         var table = new TextTable("NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", "");
@@ -33,6 +39,7 @@ internal static class ScheduleText
         yield return $"overlap {one.Overlap}, catch-up {one.CatchUp}{Time(" within", one.CatchUpWindowMs)}{Time(", jitter", one.JitterMs)}";
         if (one.SavedBy.Length > 0) yield return $"saved by {one.SavedBy}";
         if (one.LastTickUnixMs > 0) yield return $"last tick {Moment.Text(one.LastTickUnixMs)}; {one.Skipped} skipped so far";
+        else if (one.Skipped > 0) yield return $"{one.Skipped} skipped so far";
         if (one.LastWorkflowId.Length > 0) yield return $"last run {one.LastWorkflowId}";
         if (one.BackfillLeft > 0) yield return $"backfill: {one.BackfillLeft} ticks left";
         if (one.Problem.Length > 0) yield return one.Problem;

@@ -19,6 +19,9 @@ internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJ
 {
     /// <summary>The lambda of a job; null for a flow.</summary>
     public LambdaExpression? Call { get; init; }
+
+    /// <summary>The headers that the call sets explicitly.</summary>
+    public IReadOnlyDictionary<string, string> Headers { get; init; } = HeaderRules.None;
 }
 
 /// <summary>What other instances are told of a schedule, and the request that saves it; null for one that is to be removed.</summary>
@@ -66,13 +69,16 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
         if (faults.Count > 0) throw new InvalidOperationException(string.Join("\n- ", faults.Prepend("The schedules cannot be declared:")));
     }
 
-    // The order of labels says nothing.
+    // The order of labels and headers must not affect the hash.
     private static string HashOf(CreateScheduleRequest request)
     {
         var sorted = request.Clone();
         sorted.Labels.Clear();
         foreach (var (name, value) in request.Labels.OrderBy(static label => label.Key, StringComparer.Ordinal))
             sorted.Labels[name] = value;
+        sorted.Headers.Clear();
+        foreach (var (name, value) in request.Headers.OrderBy(static header => header.Key, StringComparer.Ordinal))
+            sorted.Headers[name] = value;
         return Convert.ToHexStringLower(SHA256.HashData(sorted.ToByteArray()), 0, 16);
     }
 
@@ -96,6 +102,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
         try
         {
             var request = schedule.Write?.Invoke(json, handlers.Lookup);
+            if (request is not null) HeaderRules.AddChecked(request.Headers, schedule.Headers!, schedule.Name);
             if (request is not null) services.GetRequiredService<EnqueueHooks>().AddFailureHandler(request, handlers.Lookup);
             if ((VaryingArguments.FindIn(schedule.Call) ?? VaryingArguments.FindIn(request?.InputJson ?? "")) is { } source)
                 ScheduleLog.Varies(_log, schedule.Name, source);

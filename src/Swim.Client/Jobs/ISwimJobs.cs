@@ -34,7 +34,7 @@ public interface ISwimJobs
     /// <summary>Moves the end of a job's delay, backoff or snooze. Returns false if the job waits for none of these.</summary>
     Task<bool> RescheduleAsync(string id, DateTimeOffset at, string @namespace = "", CancellationToken cancel = default);
 
-    /// <summary>Starts one run of a schedule now, and returns its ID.</summary>
+    /// <summary>Starts one run of a schedule now, and returns its ID. The run has the schedule's headers, not the caller's.</summary>
     Task<JobInfo> TriggerScheduleAsync(string name, string @namespace = "", CancellationToken cancel = default);
 
     /// <summary>Creates or replaces a schedule that runs a job at each tick. A paused schedule stays paused.</summary>

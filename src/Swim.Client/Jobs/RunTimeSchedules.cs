@@ -70,7 +70,7 @@ public static class RunTimeSchedules
         request.Name = named.Name;
         if (request.Labels.ContainsKey(DeclaredSchedules.Label))
             throw new ArgumentException($"The label '{DeclaredSchedules.Label}' marks the schedules of AddSchedule. Choose another label.");
-        client.Surroundings.Hooks.Apply(request, client.Handlers, scope);
+        client.Surroundings.Hooks.Apply(request, client.Handlers, scope, schedule.Headers);
         if (await FindUndeclaredAsync(client, named, cancel).ConfigureAwait(false) is null)
             await RefuseIfDeclaredAsync(client, named, cancel).ConfigureAwait(false);
         try
@@ -80,7 +80,7 @@ public static class RunTimeSchedules
         }
         catch (SwimException other) when (other.Status == StatusCode.AlreadyExists)
         {
-            return await client.CreateScheduleAsync(new(request) { Replace = true }, cancel).ConfigureAwait(false);
+            return await client.SaveScheduleAsync(new(request) { Replace = true }, schedule.Headers.Keys, cancel).ConfigureAwait(false);
         }
     }
 

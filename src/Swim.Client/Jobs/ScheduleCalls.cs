@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Swim.Client.Flows;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers.Lookup;
+using Swim.Client.Syntax;
 using Swim.Client.Values;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -78,7 +79,17 @@ public static class ScheduleCalls
     private static ScheduleInCode InCode(string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> run)
     {
         ArgumentNullException.ThrowIfNull(cron);
-        return new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(cron, options, run(json, lookup).Request));
+        var expression = options.Dialect switch
+        {
+            CronDialect.Default => cron,
+            CronDialect.Hangfire => ScheduleSyntax.InDialect(ScheduleSyntax.Hangfire, cron),
+            CronDialect.Quartz => ScheduleSyntax.InDialect(ScheduleSyntax.Quartz, cron),
+            _ => throw new ArgumentException($"{options.Dialect} is not a CronDialect.", nameof(options)),
+        };
+        return new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(expression, options, run(json, lookup).Request))
+        {
+            Headers = options.Headers?.ToDictionary() ?? [],
+        };
     }
 
     private static SwimBuilder Declare(SwimBuilder swim, ScheduleInCode schedule)

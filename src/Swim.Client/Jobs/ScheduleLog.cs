@@ -34,4 +34,12 @@ internal static partial class ScheduleLog
 
     [LoggerMessage(2027, LogLevel.Debug, "The last run of schedule {Schedule} could not be read: {Reason}")]
     public static partial void NotWatched(ILogger log, string schedule, string reason);
+
+    [LoggerMessage(2080, LogLevel.Warning, "Schedule {Schedule} with the cron expression '{Cron}' may not run when you expect. {Reason}")]
+    public static partial void DoubtfulCron(ILogger log, string schedule, string cron, string reason);
+
+    [LoggerMessage(2081, LogLevel.Warning,
+        "Setting schedule {Schedule} again changed headers that the call did not specify: {Headers}. Its runs may now have another tenant, "
+        + "user or culture. Set these headers in ScheduleOptions.Headers")]
+    public static partial void HeadersChanged(ILogger log, string schedule, string headers);
 }

@@ -6,6 +6,15 @@ public sealed record ScheduleOptions
     /// <summary>The time zone of the cron expression, such as <c>Europe/Berlin</c>. Default UTC.</summary>
     public string Zone { get; init; } = "";
 
+    /// <summary>Gets the dialect of the cron expression. Any but the default requires version 0.6 on all nodes.</summary>
+    public CronDialect Dialect { get; init; }
+
+    /// <summary>
+    /// Gets the values that every run, including a triggered one, finds in <see cref="TaskContext.Headers"/>: at most 64, of 4 KiB
+    /// together. They take precedence over inherited headers and those from <c>OnEnqueue</c>.
+    /// </summary>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
     /// <summary>Each run starts up to this long after its tick; at most an hour. Default none.</summary>
     public TimeSpan? Jitter { get; init; }
 

@@ -42,7 +42,8 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 
     internal override bool IsRead => Action == ScheduleAction.Get;
 
-    internal override int OwnerLevel => SavesNewSyntax ? LanguageLevel.OfManualSchedules
+    internal override int OwnerLevel => ScheduleSyntax.Split(Timing.Cron).Dialect.Length > 0 ? LanguageLevel.OfJobControl
+        : SavesNewSyntax ? LanguageLevel.OfManualSchedules
         : Terms is not null ? JobTerms.Level
         : CountsForOverlap ? CountingLevel
         : TaskFlow.Level;
@@ -121,14 +122,22 @@ public enum ScheduleAction : byte
 /// <summary>A schedule, null once it is deleted, and how durable that is.</summary>
 public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 {
-    internal static WireForm<ScheduleShown> Form => new(
+    /// <summary>The terms of the previous version if a replacement has changed the headers; otherwise null.</summary>
+    internal JobTerms? ReplacedTerms { get; init; }
+
+    internal static WireForm<ScheduleShown> Form => new WireForm<ScheduleShown>(
         2,
         static (ref to, reply, level) =>
         {
             ScheduleView.Form.Write(ref to, reply.View, level);
             to.Write((byte)reply.Acked);
         },
-        static (ref from) => new(from.ReadOptional(ScheduleView.Form.Read), (AckLevel)from.ReadByte()));
+        static (ref from) => new(from.ReadOptional(ScheduleView.Form.Read), (AckLevel)from.ReadByte()))
+        .Then(
+            LanguageLevel.OfJobControl,
+            static reply => reply.ReplacedTerms is not null,
+            static (ref to, reply) => to.WriteOptional(reply.ReplacedTerms, JobTerms.Write),
+            static (ref from, reply) => reply with { ReplacedTerms = from.ReadOptional(JobTerms.Read) });
 }
 
 /// <summary>Show the first schedules after a place.</summary>

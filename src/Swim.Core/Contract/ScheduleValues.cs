@@ -78,7 +78,7 @@ public readonly record struct TickRange(long AfterMs, long ToMs)
 /// <summary>How far a schedule has come.</summary>
 /// <param name="TickMs">The last tick that was handled.</param>
 /// <param name="Run">The last run; zero for none.</param>
-/// <param name="Skipped">How many ticks had no run because of an overlap.</param>
+/// <param name="Skipped">How many ticks had no run because of an overlap, or because they were too late to catch up.</param>
 /// <param name="IsQueueing">True while ticks are late because they wait for a run. Those are not missed.</param>
 /// <param name="Backfill">The stamp of the backfill that <paramref name="BackfilledMs"/> belongs to.</param>
 /// <param name="BackfilledMs">Its last tick that was handled.</param>

@@ -129,8 +129,14 @@ internal sealed class Firing(
     {
         if (!IsTriggered(open)) _last = open;
         if (isInLine || _overlap == OverlapPolicy.Queue) WaitFor(open);
-        else if (_overlap == OverlapPolicy.Skip) Finish(null);
+        else if (_overlap == OverlapPolicy.Skip) Skip(open);
         else ask(new CancelCommand(_namespace, open), _ => OnCancelled(open));
+    }
+
+    private void Skip(WorkflowId open)
+    {
+        call.Outbox.Notify(new TickOverlapped(_namespace, schedule.Stored.Name, call.Now.WallMs, open));
+        Finish(null);
     }
 
     // All open runs are cancelled before any is awaited. Otherwise frequent triggers could hold the tick for ever.

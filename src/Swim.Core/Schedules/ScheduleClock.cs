@@ -19,6 +19,10 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     private const int FiringBytes = 16 * 1024;
     private const int LooksInCallMax = 1_024;
     private const long AgainMs = 500;
+    private const long HeldLongMs = 3_600_000;
+
+    // Counting this many missed occurrences uses up one look, which keeps a call short after a long outage.
+    private const int MissedPerLook = 32;
 
     private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
     private readonly SortedDictionary<WorkflowId, Entry> _entries = [];
@@ -55,7 +59,8 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Ticks is null
         ? $"{call.Placement.NameOf(call.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: upgrade that node."
         : _ofOthers.Contains(schedule.Cells.Id) ? ""
-        : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "");
+        : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "",
+        _entries.GetValueOrDefault(schedule.Cells.Id)?.Missed.PendingIn(schedule) ?? 0);
 
     /// <summary>Time has passed, or a firing has ended.</summary>
     public void Tend()
@@ -65,7 +70,7 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
         {
             if (IsOfOthers(id)) LeaveToOthers(id);
-            else if (ScheduleState.Of(call, store, id) is { } schedule) Look(id, _entries[id], schedule);
+            else if (ScheduleState.Of(call, store, id) is { } schedule) looks += Look(id, _entries[id], schedule) / MissedPerLook;
             else _entries.Remove(id);
         }
     }
@@ -88,15 +93,28 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     private bool IsServed(string tool) =>
         !WorkerTool.Is(tool) || offers.Directory.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Has(tool));
 
-    private void Look(WorkflowId id, Entry entry, ScheduleState schedule)
+    // Returns the number of missed occurrences that it counted.
+    private int Look(WorkflowId id, Entry entry, ScheduleState schedule)
     {
         using var holding = store.InHand.Take(new Subject(id, schedule.Stored.Name));
-        var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
+        var due = schedule.Next() ?? new DueTick(long.MaxValue, long.MaxValue, false);
+        var missed = due.IsBackfill || schedule.IsPaused ? 0 : CountMissed(entry, schedule, Math.Min(due.TickMs, call.Now.WallMs));
+        if (!due.IsBackfill) due = due with { Missed = entry.Missed.PendingIn(schedule) };
         entry.PlannedSinceMs = Math.Min(entry.PlannedSinceMs ?? long.MaxValue, call.Now.WallMs);
         if (due.AtMs > call.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
         // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
         else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, call.Now.WallMs + AgainMs);
         else Fire(id, entry, schedule, due with { PlannedSinceMs = entry.PlannedSinceMs.Value });
+        return missed;
+    }
+
+    private int CountMissed(Entry entry, ScheduleState schedule, long beforeMs)
+    {
+        var known = entry.Missed.PendingIn(schedule);
+        entry.Missed = entry.Missed.Before(beforeMs, schedule);
+        var count = (int)(entry.Missed.Count - known);
+        if (count > 0) call.Outbox.Notify(new TicksMissed(schedule.Namespace, schedule.Stored.Name, call.Now.WallMs, count));
+        return count;
     }
 
     private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueTick due)
@@ -104,6 +122,8 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
         (entry.IsFiring, _firing) = (true, _firing + weight);
         if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = call.Now.WallMs;
+        else if (call.Now.WallMs - entry.TriedSinceMs > HeldLongMs && call.Now.WallMs - due.PlannedSinceMs > HeldLongMs)
+            call.Outbox.Notify(new TickHeld(schedule.Namespace, schedule.Stored.Name, call.Now.WallMs, entry.Problem));
         new Firing(call, store, writes, ask, schedule, due, OnDone) { IsServed = IsServed, MayWrite = MayWrite }.Begin();
 
         bool MayWrite() => duties.IsComplete(schedule.Cells.Bucket);
@@ -133,6 +153,8 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
 
         /// <summary>When the tick that is in turn was first tried.</summary>
         public long TriedSinceMs { get; set; }
+
+        public MissedTicks Missed { get; set; }
 
         public bool IsFiring { get; set; }
 

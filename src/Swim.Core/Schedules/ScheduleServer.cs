@@ -17,10 +17,11 @@ internal sealed class ScheduleServer(
         var bytes = command.Definition.Length + command.Input.Length;
         if (bytes > 0 && writes.Memory.WhyNotGrow(command.Bucket, bytes) is { } full) return full;
         if (bytes > 0 && EphemeralVoters.WhyNot(call, command.Definition.Span) is { } noVoters) return noVoters;
+        var replaced = ReplacedTerms(command);
         if (new ScheduleEdits(call, store, writes, command).Apply() is { } refusal) return refusal;
         var schedule = ScheduleState.Of(call, store, command.Id);
         if (command.Action == ScheduleAction.Trigger) return Trigger(asker, command, schedule!);
-        var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None);
+        var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None) { ReplacedTerms = replaced };
         if (command.IsRead) return shown;
         return store.Find(command.Id) is { Submission: not null } cells
             ? waits.Add(waits.For(asker, cells) with { Done = shown })
@@ -36,6 +37,13 @@ internal sealed class ScheduleServer(
     }
 
     private static ListPlace PlaceOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
+
+    private JobTerms? ReplacedTerms(ScheduleCommand command)
+    {
+        if (command.Action != ScheduleAction.Replace || ScheduleState.Of(call, store, command.Id) is not { } old) return null;
+        var terms = old.Stored.Terms ?? new JobTerms();
+        return terms.Headers.Span.SequenceEqual((command.Terms?.Headers ?? default).Span) ? null : terms;
+    }
 
     private ListedSchedule Listed(ScheduleState schedule)
     {

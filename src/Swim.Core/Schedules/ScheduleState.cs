@@ -13,6 +13,9 @@ internal readonly record struct DueTick(long TickMs, long AtMs, bool IsInLine, b
 {
     /// <summary>Since when this node has fired the schedule without a break. An earlier tick fell into a stop or a takeover.</summary>
     public long PlannedSinceMs { get; init; }
+
+    /// <summary>How many occurrences were passed over between the last handled one and this one.</summary>
+    public long Missed { get; init; }
 }
 
 /// <summary>What follows from the cells of a schedule at one moment.</summary>
@@ -37,6 +40,8 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     public StoredSchedule Stored => stored;
 
+    public string Namespace => cells.Submission!.Namespace;
+
     public ScheduleProgress Progress { get; } =
         ProgressCells.Read(cells, stored.SinceMs, FutureMs(call), cells.Find(CellKind.Backfill, default)?.Timestamp.Value);
 
@@ -45,9 +50,10 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     /// <summary>Null where this node cannot read the cron or the zone.</summary>
     public ScheduleTicks? Ticks => field ??= call.Settings.TicksOf(stored.Timing.Cron, stored.Timing.Zone);
 
-    private long NowMs => call.Now.WallMs;
+    /// <summary>The time after which occurrences have yet to be handled.</summary>
+    public long FromMs => Math.Max(Math.Max(Past(Progress.TickMs), stored.SinceMs), Past(_pause?.Timestamp.PhysicalMs ?? 0));
 
-    private long FromMs => Math.Max(Math.Max(Past(Progress.TickMs), stored.SinceMs), Past(_pause?.Timestamp.PhysicalMs ?? 0));
+    private long NowMs => call.Now.WallMs;
 
     // What is left of the backfill; zero for nothing.
     private TickRange Backfill
@@ -67,8 +73,8 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
             ? new(call, cells, stored)
             : null;
 
-    public ScheduleView View(string problem) =>
-        new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem)
+    public ScheduleView View(string problem, long missed) =>
+        new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Skipping(missed), Backfill, stored.By.Name, problem)
         {
             Labels = cells.BytesOf(stored.Definition) is { } definition ? CanonicalWorkflow.LabelsOf(definition.Span) : [],
         };
@@ -105,8 +111,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     /// <summary>The progress once a tick is handled, with a run or without.</summary>
     public ScheduleProgress After(DueTick due, WorkflowId? run)
     {
-        var skipped = Math.Min(Progress.Skipped + 1, Packed.CountMax);
-        var next = run is { } id ? Progress with { Run = id } : Progress with { Skipped = skipped };
+        var next = run is { } id ? Skipping(due.Missed) with { Run = id } : Skipping(due.Missed + 1);
         return due.IsBackfill
             ? next with { Backfill = _backfill!.Timestamp.Value, BackfilledMs = due.TickMs }
             : next with { TickMs = due.TickMs, IsQueueing = Progress.IsQueueing && Ticks!.Next(due.TickMs) <= NowMs };
@@ -136,6 +141,8 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     }
 
     private static long FutureMs(ReplicaCall call) => call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
+
+    private ScheduleProgress Skipping(long count) => Progress with { Skipped = Math.Min(Progress.Skipped + count, Packed.CountMax) };
 
     // Only a wrong clock puts a tick or a resume into the future. The schedule then goes on with the ticks that are not missed.
     private long Past(long ms) => ms > FutureMs(call) ? NowMs - stored.Timing.JitterMs - LateMs : ms;

@@ -60,19 +60,38 @@ internal static class ScheduleMapping
         Problem = view.Problem,
         Labels = { RunLabels.ToMap(view.Labels) },
         Description = CronWords.Of(view.Timing.Cron),
-        Warnings = { CronDialects.WarningsOf(view.Timing.Cron) },
+        Warnings = { CronDialects.WarningsOf(view.Timing.Cron, TicksOf(view.Timing, nowMs).Any()) },
     };
+
+    /// <summary>Returns the names of the headers that were added, removed or given another value.</summary>
+    public static IEnumerable<string> ChangedHeaders(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
+    {
+        var (old, current) = (JobMapping.HeadersOf(before), JobMapping.HeadersOf(after));
+        return old.Keys.Union(current.Keys).Where(name => old.GetValueOrDefault(name) != current.GetValueOrDefault(name))
+            .Order(StringComparer.Ordinal);
+    }
 
     private static string CronOf(string given, NamedZone zone, long nowMs)
     {
-        var cron = string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
+        var (dialect, cron) = ScheduleSyntax.Split(string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
         if (ScheduleSyntax.IsNever(cron)) return ScheduleSyntax.Never;
+        if (dialect.Length > 0 && !CronTimes.IsPeriod(cron)) return CronOf(dialect, cron, zone);
         var ticks = CronTimes.Of(cron, zone, out var fault) ?? throw ApiErrors.Invalid($"cron '{cron}': {fault}");
         return ticks.Next(nowMs) is not null ? cron : throw ApiErrors.Invalid(
             $"cron '{cron}' never occurs: check its day and month. "
             + $"For a schedule that runs only by hand, write {ScheduleSyntax.Never} (SwimCron.Never in C#).");
+    }
+
+    // It need not occur: Hangfire's Cron.Never() doesn't, and an application must still start after the year in its expression has passed.
+    // Clients recognize a node without dialects by the words "cron 'quartz:" in its error, so this error must not contain them.
+    private static string CronOf(string dialect, string expression, NamedZone zone)
+    {
+        var cron = ScheduleSyntax.InDialect(dialect, expression);
+        return CronTimes.Of(cron, zone, out var fault) is not null
+            ? cron
+            : throw ApiErrors.Invalid($"cron expression '{expression}' in the {dialect} dialect: {fault}");
     }
 
     private static NamedZone ZoneOf(ScheduleTiming timing) => TimeZones.Find(timing.Zone)

@@ -101,8 +101,12 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         return command;
     }
 
-    private async Task<Schedule> ShowAsync(ScheduleCommand command, ServerCallContext context) =>
-        (await _core.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false)).View is { } view
-            ? ScheduleMapping.ToProto(view, NowMs)
-            : new Schedule { Name = command.Name };
+    private async Task<Schedule> ShowAsync(ScheduleCommand command, ServerCallContext context)
+    {
+        var shown = await _core.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false);
+        var schedule = shown.View is { } view ? ScheduleMapping.ToProto(view, NowMs) : new Schedule { Name = command.Name };
+        if (shown.ReplacedTerms is { } old)
+            schedule.ChangedHeaders.Add(ScheduleMapping.ChangedHeaders(old.Headers, command.Terms?.Headers ?? default));
+        return schedule;
+    }
 }

@@ -4,7 +4,7 @@ using Swim.Core.Contract;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Stages, failures, breakers and undos, as this node has planned them. These labels hold texts of users.</summary>
+/// <summary>Stages, failures, breakers, undos and skipped occurrences on this planner. Some labels hold users' strings.</summary>
 internal sealed class FailureMetrics(Meter meter)
 {
     private const string Other = "other";
@@ -23,6 +23,9 @@ internal sealed class FailureMetrics(Meter meter)
 
     private readonly Counter<long> _undos = meter.CreateCounter<long>("swim_undos_total", description: "Undos that ended, by result.");
 
+    private readonly Counter<long> _skipped = meter.CreateCounter<long>(
+        "swim_schedule_skipped_total", description: "Occurrences of schedules that had no run, by reason.");
+
     // A metric has at most 256 series, and a category has three.
     private readonly KeptValues<string> _stageIds = new(100), _categories = new(80);
     private readonly KeptValues<int> _lengths = new(100);
@@ -31,6 +34,7 @@ internal sealed class FailureMetrics(Meter meter)
     public void BeginAtZero()
     {
         foreach (var result in new[] { "Succeeded", "Failed" }) _undos.Add(0, NodeMetrics.Label("result", result));
+        foreach (var reason in new[] { "Overlap", "Missed" }) _skipped.Add(0, NodeMetrics.Label("reason", reason));
     }
 
     public void On(Notice notice)
@@ -51,6 +55,8 @@ internal sealed class FailureMetrics(Meter meter)
             case BreakerMoved moved: OnBreaker(moved.Category, moved.State); break;
             case WorkerBreakerMoved moved: OnBreaker($"worker/{moved.Pool}", moved.State); break;
             case UndoEnded undo: _undos.Add(1, NodeMetrics.Label("result", undo.Code.Length == 0 ? "Succeeded" : "Failed")); break;
+            case TickOverlapped: _skipped.Add(1, NodeMetrics.Label("reason", "Overlap")); break;
+            case TicksMissed missed: _skipped.Add(missed.Count, NodeMetrics.Label("reason", "Missed")); break;
             default: break;
         }
     }

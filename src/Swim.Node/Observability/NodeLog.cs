@@ -16,6 +16,8 @@ namespace Swim.Node.Observability;
 /// <summary>The node's log: what cores notify, and what the host meets. What happens to workflows is in <see cref="WorkLog"/>.</summary>
 internal sealed partial class NodeLog(ILogger logger)
 {
+    private readonly SkipLog _skips = new(logger);
+
     /// <summary>The lines about workflows and their tasks.</summary>
     public WorkLog Work { get; } = new(logger);
 
@@ -56,6 +58,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case AttemptPreempted m: Work.Preempted(m.Workflow, m.Task, m.Attempt, m.Executor); break;
             case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
             case TasksUnserved m: Pools.Unserved(m.Count, m.Tool, m.Why); break;
+            case ScheduleNotice m: _skips.Write(m); break;
             case MethodTrouble m: Pools.MethodsNeedHelp(m.Text); break;
             case BreakerMoved m: Pools.BreakerMoved(m.Category, m.Namespace, m.State); break;
             case WorkerBreakerMoved m: Pools.WorkerBreakerMoved(m.Worker, m.Pool, m.State); break;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Schedules;
 
@@ -7,25 +8,45 @@ internal static partial class CronDialects
 {
     private const string OfAws = "On AWS the minutes come first and the year last. Here the first of six fields is the seconds";
 
+    private const string UseQuartz = "set Dialect = CronDialect.Quartz, or start the expression with 'quartz:'";
+    private const string UseHangfire = "set Dialect = CronDialect.Hangfire, or start the expression with 'hangfire:'";
+
+    // What Hangfire's Cron.Never() returns.
+    private const string HangfireNever = ScheduleSyntax.Hangfire + ": 0 0 31 2 *";
+
     // Quartz and AWS count these from 1.
     private static readonly string[] Weekdays = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
     /// <summary>For an expression that can be read. It keeps its meaning all the same.</summary>
-    public static IEnumerable<string> WarningsOf(string cron)
+    public static IEnumerable<string> WarningsOf(string cron, bool hasNextTick = true)
     {
-        var fields = cron.Split(' ');
-        if (CronTimes.IsPeriod(cron) || fields.Length < 5) return [];
-        if (AwsAdvice(fields) is { } aws) return [aws];
-        return new[] { OfQuestionMark(fields), OfWeekdayNumbers(fields), OfStepBesideWeekday(fields) }.OfType<string>();
+        var (dialect, expression) = ScheduleSyntax.Split(cron);
+        var fields = expression.Split(' ');
+        if (CronTimes.IsPeriod(cron) || fields.Length < 5 || cron == HangfireNever) return [];
+        string?[] warnings = dialect switch
+        {
+            "" when AwsAdvice(fields) is { } aws => [aws],
+            "" => [OfQuestionMark(fields), OfWeekdayNumbers(fields), OfStepBesideWeekday(fields), OfDayBesideWeekday(fields)],
+            _ when !hasNextTick => ["The expression has no future occurrence, so the schedule runs only when it is triggered."],
+            ScheduleSyntax.Quartz when fields.Length > 5 => [OfStepAfterMonth(fields[4]), OfStepAfterWeekday(fields[5])],
+            _ => [],
+        };
+        return warnings.OfType<string>();
     }
 
-    /// <summary>What to write in the place of an expression that cannot be read; null unless it is of a known dialect.</summary>
-    public static string? WhyRefused(string cron)
+    /// <summary>Explains what to write instead of an expression that the parser rejected with <paramref name="fault"/>.</summary>
+    public static string WhyRefused(string cron, string fault)
     {
-        var fields = cron.Split(' ');
+        var (dialect, expression) = ScheduleSyntax.Split(cron);
+        var fields = expression.Split(' ');
         if (fields[0].Split('=') is ["CRON_TZ" or "TZ", _])
             return "The time zone is no part of the expression: give it with --zone (time_zone in the API).";
-        return fields.Length == 7 ? "There is no field for the year: write five fields, or six with the seconds first." : AwsAdvice(fields);
+        if (fields[0].Split(':') is [[var first, ..], _, ..] && char.IsLetter(first))
+            return "An expression can have one dialect, which is hangfire or quartz.";
+        if (dialect == ScheduleSyntax.Quartz) return fault;
+        return fields.Length == 7
+            ? $"There is no field for the year: write five fields, or six with the seconds first. For Quartz.NET's syntax, {UseQuartz}."
+            : AwsAdvice(fields) ?? $"{fault} Write minute, hour, day, month and weekday, such as \"0 2 * * *\".";
     }
 
     // On AWS either the day or the weekday is a question mark. Those are the third and the fifth field.
@@ -45,7 +66,7 @@ internal static partial class CronDialects
         return there is null || here == there
             ? null
             : $"The weekday '{fields[^1]}' means {here}: Sunday is 0 or 7 here. In Quartz and on AWS, Sunday is 1. "
-                + $"For their meaning write '{named}'.";
+                + $"For their meaning, set Dialect = CronDialect.Quartz or write '{named}'.";
     }
 
     private static string? OfStepBesideWeekday(string[] fields)
@@ -56,6 +77,20 @@ internal static partial class CronDialects
         return $"Because of '{step}', day and weekday must both fit. In Kubernetes either is enough. "
             + "For that, write ranges in the place of the star, such as 1-31/2.";
     }
+
+    private static string? OfDayBesideWeekday(string[] fields) => fields is [.., [not ('*' or '?'), ..], _, [not ('*' or '?'), ..]]
+        ? $"It runs whenever the day '{fields[^3]}' or the weekday '{fields[^1]}' matches. In Hangfire both must match. "
+            + $"For that meaning, {UseHangfire}."
+        : null;
+
+    private static string? OfStepAfterMonth(string field) => StepAfterName().Match(field) is { Success: true, Value: var step }
+        ? $"The step in '{step}' is ignored, as in Quartz.NET. To apply it, write the months as numbers."
+        : null;
+
+    private static string? OfStepAfterWeekday(string field) => StepAfterName().Match(field) is { Success: true, Value: var step }
+        ? $"'{step}' steps through each week, as in Quartz.NET 4. Quartz.NET 3 reads it differently, such as MON/2 as every second week. "
+            + "Check the next occurrences, and write numbers instead of names to confirm them."
+        : null;
 
     private static string? DaysOf(string weekday) =>
         CronPattern.Read($"0 0 * * {weekday}", out _)?.Spelled.FirstOrDefault() is { } fields ? CronWords.DaysOf(fields) : null;
@@ -76,4 +111,7 @@ internal static partial class CronDialects
 
     [GeneratedRegex("(?<=^|,)([0-9])(?=/)", RegexOptions.CultureInvariant)]
     private static partial Regex OpenStep();
+
+    [GeneratedRegex("[A-Za-z-]{3,7}/[0-9]+", RegexOptions.CultureInvariant)]
+    private static partial Regex StepAfterName();
 }

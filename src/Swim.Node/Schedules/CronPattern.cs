@@ -1,40 +1,43 @@
 using Cronos;
+using Swim.Core.Workflows;
 
 namespace Swim.Node.Schedules;
 
-/// <summary>
-/// The local times that a cron expression names, whatever the zone is. A local time is a number of seconds since 1970, as a wall clock
-/// would count them.
-/// </summary>
-internal sealed class CronPattern
+/// <summary>A cron expression in the default dialect or in that of Hangfire.</summary>
+internal sealed class CronPattern : ICronPattern
 {
     // Cronos searches up to the year 9999. The 28 years before it have every calendar that a year can have.
     private static readonly DateTime LastYears = new(9970, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     private readonly List<CronExpression> _alternatives;
 
-    private CronPattern(string[] fields)
+    private CronPattern(string[] fields, IEnumerable<string[]> alternatives)
     {
         // One that never occurs, such as 30 February, would cost a search through all those years for each tick of the other.
-        _alternatives = [.. AlternativesOf(fields).Select(Parse).Where(static one => one.GetNextOccurrence(LastYears) is not null)];
+        _alternatives = [.. alternatives.Select(Parse).Where(static one => one.GetNextOccurrence(LastYears) is not null)];
         var times = fields is [['@', ..]] ? _alternatives[0].ToString().Split(' ') : fields;
         IsInterval = times[..^3].Any(static field => field.AsSpan().ContainsAny("*?-/"));
     }
 
-    /// <summary>True where second, minute or hour has a star, a range or a step. It then runs in both passes of a repeated hour.</summary>
     public bool IsInterval { get; }
 
-    /// <summary>Its alternatives as understood: six fields each, with every number written out. None if it never occurs.</summary>
     public IEnumerable<string[]> Spelled => _alternatives.Select(static one => one.ToString().Split(' '))
         .Select(static fields => fields.Length == 6 ? fields : ["0", .. fields]);
 
-    /// <summary>Null, and the cause, where it cannot be read.</summary>
-    public static CronPattern? Read(string cron, out string fault)
+    /// <summary>Parses an expression of any dialect. Returns null and the cause if it is not valid.</summary>
+    public static ICronPattern? Read(string cron, out string fault)
     {
         fault = "";
         try
         {
-            return new CronPattern(cron.Split(' '));
+            var (dialect, expression) = ScheduleSyntax.Split(cron);
+            var fields = expression.Split(' ');
+            return dialect switch
+            {
+                ScheduleSyntax.Hangfire => new CronPattern(fields, [fields]),
+                ScheduleSyntax.Quartz when fields is not [['@', ..]] => new QuartzPattern(expression.ToUpperInvariant().Split(' ')),
+                _ => new CronPattern(fields, AlternativesOf(fields)),
+            };
         }
         catch (Exception wrong) when (wrong is FormatException or ArgumentException or MissingSeedException)
         {
@@ -43,7 +46,6 @@ internal sealed class CronPattern
         }
     }
 
-    /// <summary>The first of its times from that one on; null where none follows.</summary>
     public long? FirstFrom(long local)
     {
         var from = DateTime.UnixEpoch.AddTicks(local * TimeSpan.TicksPerSecond);

@@ -71,12 +71,12 @@ internal static class CronTimes
     {
         if (CronPattern.Read(cron, out fault) is { } pattern)
             return afterMs => afterMs >= LastMs ? null : FirstFrom((afterMs / 1_000) + 1, pattern, zone) * 1_000;
-        fault = CronDialects.WhyRefused(cron) ?? $"{fault} Write minute, hour, day, month and weekday, such as \"0 2 * * *\".";
+        fault = CronDialects.WhyRefused(cron, fault);
         return null;
     }
 
     // Goes through the stretches in which the zone keeps one offset. Times are seconds since 1970, and each round begins later.
-    private static long? FirstFrom(long at, CronPattern pattern, DateTimeZone zone)
+    private static long? FirstFrom(long at, ICronPattern pattern, DateTimeZone zone)
     {
         while (true)
         {
@@ -91,7 +91,7 @@ internal static class CronTimes
         }
     }
 
-    private static long FirstLocalTime(long at, ZoneInterval stretch, CronPattern pattern, DateTimeZone zone)
+    private static long FirstLocalTime(long at, ZoneInterval stretch, ICronPattern pattern, DateTimeZone zone)
     {
         var local = at + stretch.WallOffset.Seconds;
         if (!stretch.HasStart) return local;

@@ -8,22 +8,25 @@ internal static class CronWords
 {
     private const int ClockTimesMax = 6;
     private const string EveryDay = "every day";
+    private const string OnlyTriggered = "only when it is triggered";
 
     private static readonly string[] Ordinals = ["first", "second", "third", "fourth", "fifth"];
 
     /// <summary>Empty where it cannot be read.</summary>
     public static string Of(string cron)
     {
-        if (ScheduleSyntax.IsNever(cron)) return "only when it is triggered";
+        if (ScheduleSyntax.IsNever(cron)) return OnlyTriggered;
         if (Timetables.PeriodOf(cron) is { } period) return $"every {DurationText.Of(period)}, counted from the start of 1970 in UTC";
-        if (CronPattern.Read(cron, out _)?.Spelled.ToList() is not [var first, ..] all) return "";
+        if (CronPattern.Read(cron, out _)?.Spelled.ToList() is not { } all) return "";
+        if (all is not [var first, ..]) return ScheduleSyntax.Split(cron).Dialect.Length > 0 ? OnlyTriggered : "";
         var (clock, days) = (ClockTimesOf(first), all.ConvertAll(DaysOf));
         var onDays = days.Contains(EveryDay) ? clock is null ? "" : $" {EveryDay}" : $" on {string.Join(", and also on ", days)}";
         var months = first[4] == "*" ? "" : $", in {ListOf(NumbersOf(first[4]), DateTimeFormatInfo.InvariantInfo.GetMonthName)}";
-        return $"{clock ?? TimesOf(first)}{onDays}{months}";
+        var years = first.Length == 6 || first[6] == "*" ? "" : $", in the {Counted("year", first[6])}";
+        return $"{clock ?? TimesOf(first)}{onDays}{months}{years}";
     }
 
-    /// <summary>The day and the weekday of one of <see cref="CronPattern.Spelled"/>.</summary>
+    /// <summary>The day and the weekday of one of <see cref="ICronPattern.Spelled"/>.</summary>
     public static string DaysOf(string[] fields) => (fields[3], fields[5]) switch
     {
         ("*", "*") => EveryDay,
@@ -66,6 +69,9 @@ internal static class CronWords
 
     private static string DayOf(string field) => field switch
     {
+        _ when field.Split("W-") is [var day, var days] =>
+            $"the day {(days == "1" ? "" : $"that is {days} days ")}before {DayOf(day + "W")}",
+        ['<', .. var day] => $"{DayOf(day)} (or to the last day of a shorter month)",
         "LW" => "the last working day (Monday to Friday) of the month",
         [.. var day, 'W'] => $"the working day (Monday to Friday) nearest to {DayOf(day)}",
         "L" => "the last day of the month",

@@ -155,7 +155,7 @@ internal sealed class Machines
         var logs = Nodes.Select(node => NodeLogging.LogOf(loggers, node.Id, isInApplication: true)).ToList();
         _cluster.Notices.Watch = (node, notice) =>
         {
-            if (notice is TaskMoved or AttemptLost or WorkflowEnded or WinnerFlipped or KeyYielded or TasksUnserved)
+            if (notice is TaskMoved or AttemptLost or WorkflowEnded or WinnerFlipped or KeyYielded or TasksUnserved or ScheduleNotice)
                 logs[node].Notice(notice);
         };
     }

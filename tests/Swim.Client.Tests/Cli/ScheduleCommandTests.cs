@@ -46,6 +46,17 @@ public sealed class ScheduleCommandTests : DevNodeTests
         Assert.Contains("'shop' declares it, it comes back", (await ScheduleAsync("delete", "in-code")).Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Create_accepts_a_dialect_and_warns_of_a_header_that_a_replacement_removes()
+    {
+        await ScheduleAsync("create", "s", "-", "--cron", "@yearly", "--header", "tenant=acme");
+
+        var replaced = await ScheduleAsync("create", "s", "-", "--cron", "0 0 9 ? * 2-6 *", "--dialect", "Quartz", "--replace");
+
+        Assert.Contains("runs at 09:00 on Monday to Friday", replaced.Out, StringComparison.Ordinal);
+        Assert.StartsWith("swim: warning: The header 'tenant' was removed.", replaced.Error, StringComparison.Ordinal);
+    }
+
     private async Task<CliRun> ScheduleAsync(params string[] args)
     {
         var run = await CliRun.OfAsync(Waiting, ["schedule", .. args, "-s", Server]);

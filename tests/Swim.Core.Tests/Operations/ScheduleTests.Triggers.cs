@@ -109,6 +109,35 @@ public sealed partial class ScheduleTests
         Assert.Equal(lowest == 4, _cluster.Replicas.Values.Any(static replica => replica.ClusterLevel == 4));
     }
 
+    [Theory]
+    [InlineData(4), InlineData(5)]
+    public void A_cron_dialect_needs_level_five_of_all_members(int lowest)
+    {
+        _cluster = new KernelCluster(3, levels: node => node == 3 ? lowest : 5) { Tool = Note };
+
+        var reply = Save(new("quartz: 0 0 9 ? * 2-6"));
+
+        Assert.Equal(lowest < 5 ? "MEMBER_TOO_OLD" : null, (reply as Refused)?.Code);
+        Assert.Equal(lowest == 5, _cluster.Replicas.Values.Any(static replica => replica.ClusterLevel == 5));
+    }
+
+    [Fact]
+    public void Every_node_reports_replaced_headers_without_raising_the_level()
+    {
+        Save(EveryTen);
+        var previous = Array.Empty<byte>();
+        for (var node = 1; node <= 3; node++)
+        {
+            var headers = System.Text.Encoding.UTF8.GetBytes($$"""{"tenant":"{{node}}"}""");
+            var replace = Saving(EveryTen, 0) with { Action = ScheduleAction.Replace, Terms = new JobTerms { Headers = headers } };
+
+            Assert.Equal(previous, Assert.IsType<ScheduleShown>(_cluster.Ask(node, replace)).ReplacedTerms?.Headers.ToArray());
+            previous = headers;
+        }
+
+        Assert.All(_cluster.Replicas.Values, static replica => Assert.Equal(4, replica.ClusterLevel));
+    }
+
     private Submitted Trigger(string request, bool counts = true) => Assert.IsType<Submitted>(
         _cluster.Ask(_door, Command(ScheduleAction.Trigger) with { RequestId = request, CountsForOverlap = counts }));
 }

@@ -45,6 +45,7 @@ public sealed class CronWordsTests
     [InlineData("0 6 * * ? *", "On AWS", "\"0 6 * * ?\"")]
     [InlineData("0/10 * * * ? *", "On AWS", "\"0/10 * * * ?\"")]
     [InlineData("0 9 ? * 2-6 *", "On AWS", "\"0 9 ? * MON-FRI\"")]
+    [InlineData("0 7 1-31/2 * MON", "the day '1-31/2' or the weekday 'MON'", "In Hangfire")]
     [InlineData("? 9 * * *", "'?' means the same as '*'", "minute, hour")]
     [InlineData("0 0 */2 * MON", "'*/2', day and weekday must both fit", "Kubernetes")]
     [InlineData("0 0 13 * */3", "'*/3', day and weekday must both fit", "Kubernetes")]
@@ -66,7 +67,6 @@ public sealed class CronWordsTests
     [InlineData("0 0 7 * * 1-5")]
     [InlineData("0 7 * * 1-5")]
     [InlineData("0 7 */2 * *")]
-    [InlineData("0 7 1-31/2 * MON")]
     [InlineData("@daily")]
     [InlineData("@every 1d 2h 3m 4s")]
     public void What_has_one_meaning_has_no_warning(string cron) => Assert.Empty(CronDialects.WarningsOf(cron));

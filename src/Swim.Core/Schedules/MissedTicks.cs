@@ -1,0 +1,25 @@
+namespace Swim.Core.Schedules;
+
+/// <summary>
+/// Counts the occurrences that a schedule has passed over since the last one that it handled. The count is stored with the next one.
+/// Storing it earlier would mean advancing the progress, which hides a run that a crashed owner submitted but never recorded.
+/// </summary>
+/// <param name="HandledMs">The last handled occurrence when this was counted. Once that changes, the count is obsolete.</param>
+/// <param name="CountedToMs">The time up to which occurrences were counted.</param>
+/// <param name="Count">The number of those occurrences.</param>
+internal readonly record struct MissedTicks(long HandledMs, long CountedToMs, long Count)
+{
+    // Occurrences are enumerated one by one, and a long outage can cover millions.
+    private const int GapMax = 1_000;
+
+    public long PendingIn(ScheduleState schedule) => schedule.Progress.TickMs == HandledMs ? Count : 0;
+
+    /// <summary>Adds the occurrences before a time that have not been counted yet.</summary>
+    public MissedTicks Before(long beforeMs, ScheduleState schedule)
+    {
+        var pending = PendingIn(schedule);
+        var afterMs = Math.Max(schedule.FromMs, pending > 0 ? CountedToMs : 0);
+        var count = schedule.Ticks?.After(afterMs).TakeWhile(tick => tick < beforeMs).Take(GapMax).Count() ?? 0;
+        return new MissedTicks(schedule.Progress.TickMs, Math.Max(afterMs, beforeMs - 1), pending + count);
+    }
+}

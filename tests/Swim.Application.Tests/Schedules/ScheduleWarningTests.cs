@@ -1,0 +1,161 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Swim.Application.Tests.Jobs;
+using Swim.Cluster.Tests;
+
+namespace Swim.Application.Tests.Schedules;
+
+/// <summary>A schedule runs at the intended times and for the intended tenant, or the log says why not.</summary>
+[Trait("Speed", "Slow")]
+public sealed class ScheduleWarningTests : IDisposable
+{
+    private static readonly V1.ScheduleRequest Report = new() { Name = "report" };
+    private static readonly ScheduleOptions ForAcme = new() { Headers = new Dictionary<string, string> { ["tenant"] = "acme" } };
+    private static readonly Flow<int, int> Endless = Flow.Identity<int>().Delay(TimeSpan.FromDays(99));
+
+    private readonly KeptLines _log = new();
+
+    public void Dispose() => _log.Dispose();
+
+    [Fact]
+    public async Task Declared_and_run_time_schedules_follow_their_dialect()
+    {
+        var hangfire = new ScheduleOptions { Dialect = CronDialect.Hangfire };
+        await using var cluster = Start(out var journal, swim => swim
+            .AddSchedule<Mailer>("thursday", "0 1 0 ? * 5 2026", m => m.Send(1), new() { Dialect = CronDialect.Quartz })
+            .AddSchedule<Mailer>("never", "0 0 31 2 *", m => m.Send(2), hangfire));
+        await using var scope = cluster.Services.ScopeOf("acme");
+        await scope.Jobs().SetScheduleAsync<Mailer>("first-monday", "2 0 1-7 * MON", m => m.Send(3), hangfire);
+        await scope.Jobs().SetScheduleAsync<Mailer>("first-thursday", "2 0 1-7 * THU", m => m.Send(4), hangfire);
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
+
+        Assert.Equal(["send 1 en", "send 4 en"], journal.Lines.Except(journal.Attempts()));
+        Assert.Empty(Logged(2080));
+    }
+
+    [Fact]
+    public async Task Only_a_node_without_dialects_is_reported_as_too_old()
+    {
+        await using var cluster = Start(out _);
+        var request = new V1.CreateScheduleRequest { Name = "report", Cron = "quartz: 0 0 9 ? * 8" };
+        var ofOldNode = new SwimException(StatusCode.InvalidArgument, "", $"cron '{request.Cron}': There is no field", retryable: false);
+
+        var invalid = await Assert.ThrowsAsync<SwimException>(() => cluster.Client.CreateScheduleAsync(request));
+
+        Assert.Equal(StatusCode.InvalidArgument, invalid.Status);
+        Assert.Contains("Upgrade all nodes to 0.6", OlderNodes.Explain(ofOldNode, request)?.Message);
+    }
+
+    [Fact]
+    public async Task Every_way_to_save_a_schedule_logs_its_cron_warning_once()
+    {
+        const string Cron = "0 0 9 ? * 2-6";
+        await using var cluster = Start(out _, static swim => swim.AddSchedule<Mailer>("declared", Cron, m => m.Send(1)));
+        await using var scope = cluster.Services.ScopeOf("acme");
+
+        for (var round = 0; round < 2; round++)
+        {
+            await scope.Jobs().SetScheduleAsync<Mailer>("job", Cron, m => m.Send(1));
+            await cluster.Client.SetScheduleAsync("flow", Cron, Endless, 1);
+            await cluster.Client.CreateScheduleAsync(new() { Name = "raw", Cron = Cron, Document = "tasks: [{ id: a, tool: 'x:y' }]" });
+            await cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+        }
+
+        Assert.Equal("declared flow job raw", string.Join(' ', Logged(2080).Select(static line => line["Schedule"]).Order()));
+        Assert.All(Logged(2080), static line => Assert.Contains("MON-FRI", line.Text));
+    }
+
+    [Fact]
+    public async Task Overlapping_occurrences_are_all_counted_and_logged_once_an_hour()
+    {
+        await using var cluster = Start(out _);
+        await cluster.Client.SetScheduleAsync("report", "*/10 * * * *", Endless, 1);
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(85));
+
+        var stored = await cluster.Client.GetScheduleAsync(Report);
+        Assert.Equal((7, 2), (stored.Skipped, Logged(1160).Count));
+        Assert.All(Logged(1160), line => Assert.Equal(("report", stored.LastWorkflowId), (line["Schedule"], line["Workflow"])));
+    }
+
+    [Fact]
+    public async Task Queued_occurrences_are_reported_when_they_wait_long_and_counted_when_they_leave_the_window()
+    {
+        await using var cluster = Start(out _);
+        await cluster.Client.SetScheduleAsync(
+            "report", "*/20 * * * *", Endless, 1, new() { Overlap = ScheduleOverlap.Queue, CatchUpWindow = TimeSpan.FromHours(1) });
+
+        for (var step = 0; step < 3; step++) await cluster.AdvanceAsync(TimeSpan.FromMinutes(45));
+        var waiting = await cluster.Client.GetScheduleAsync(Report);
+        await cluster.Client.CancelAsync(waiting.LastWorkflowId);
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        var resumed = await cluster.Client.GetScheduleAsync(Report);
+        Assert.Equal((2, 2), (waiting.Skipped, resumed.Skipped));
+        Assert.NotEqual(waiting.LastWorkflowId, resumed.LastWorkflowId);
+        Assert.NotEmpty(Logged(1161));
+        Assert.Contains(waiting.LastWorkflowId, Logged(1162)[0].Text);
+    }
+
+    [Fact]
+    public async Task A_missed_occurrence_is_reported_even_if_no_other_follows()
+    {
+        await using var cluster = Start(out _);
+        await cluster.Client.SetScheduleAsync("report", "quartz: 0 1 0 1 1 ? 2026", Endless, 1, new() { CatchUp = ScheduleCatchUp.None });
+
+        await cluster.KillAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(5));
+        await cluster.RestartAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((1, "1"), ((await cluster.Client.GetScheduleAsync(Report)).Skipped, Assert.Single(Logged(1161))["Count"]));
+    }
+
+    [Fact]
+    public async Task Explicit_headers_apply_whoever_sets_or_triggers_the_schedule()
+    {
+        await using var cluster = Start(out var journal, static swim => swim.AddSchedule<Mailer>("d", "1 0 * * *", m => m.Once(), ForAcme));
+        await using var admin = cluster.Services.ScopeOf("admin");
+        await admin.Jobs().SetScheduleAsync<Mailer>("report", "@yearly", m => m.Send(1));
+        await admin.Jobs().SetScheduleAsync<Mailer>("report", "2 0 * * *", m => m.Send(1), ForAcme);
+
+        await admin.Jobs().TriggerScheduleAsync("report");
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
+
+        Assert.Equal(["mail:send for acme", "mail:once for acme", "mail:send for acme"], journal.Attempts());
+        Assert.Empty(Logged(2081));
+    }
+
+    [Theory]
+    [InlineData("acme", "admin", 1), InlineData("acme", null, 1), InlineData(null, "admin", 1), InlineData("acme", "acme", 0)]
+    public async Task Setting_a_schedule_again_warns_if_an_implicit_header_changes(string? first, string? second, int warnings)
+    {
+        await using var cluster = Start(out _);
+
+        foreach (var (tenant, cron) in new[] { (first, "@daily"), (second, "@weekly") })
+        {
+            await using var scope = cluster.Services.ScopeOf(tenant!);
+            await scope.Jobs().SetScheduleAsync<Mailer>("report", cron, m => m.Send(1));
+        }
+
+        Assert.Equal(Enumerable.Repeat("tenant", warnings), Logged(2081).Select(static line => line["Headers"]));
+    }
+
+    [Fact]
+    public async Task The_order_of_headers_does_not_make_declarations_differ()
+    {
+        await using var cluster = Start(out _, static swim => swim
+            .AddSchedule("report", "@daily", Endless, 1, WithHeaders("a", "b"))
+            .AddSchedule("report", "@daily", Endless, 1, WithHeaders("b", "a")));
+
+        Assert.Single(cluster.Services.GetRequiredService<DeclaredSchedules>().All);
+
+        static ScheduleOptions WithHeaders(params string[] names) => new() { Headers = names.ToDictionary(static name => name) };
+    }
+
+    private List<KeptLine> Logged(int id) => [.. _log.All.Where(line => line.Event == id)];
+
+    private SwimTestCluster Start(out Journal journal, Action<SwimBuilder>? declare = null) =>
+        Clusters.Mailing(out journal, declare + (swim => swim.AddTenants().Services.AddSingleton<ILoggerProvider>(_log)));
+}
