@@ -36,7 +36,7 @@ internal sealed class ElectionRound(NodeParts parts, CancellationToken cancel)
         foreach (var some in members.Chunk(AskedAtOnce)) response.Voters.Add(await Task.WhenAll(some.Select(AskAsync)).ConfigureAwait(false));
         var reply = await parts.State.AskAsync(new ElectCommand([.. BallotsOf(members, response.Voters)]), cancel).ConfigureAwait(false);
         if (reply is Refused refused) throw ApiErrors.Of(refused);
-        if (reply is not VotesCounted counted) throw ApiErrors.Busy();
+        if (reply is not VotesCounted counted) throw CoreCalls.Unanswered(parts);
         var names = parts.Members.ToDictionary(static member => member.Id, static member => member.Meta.Name);
         foreach (var (candidate, votes) in counted.Counts)
             response.Candidates.Add(new Candidate { NodeId = $"{candidate}", Name = names.GetValueOrDefault(candidate, ""), Votes = votes });

@@ -16,6 +16,9 @@ internal sealed class CoreCalls(IApiNode node)
 
     public static RpcException Stopping() => ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
 
+    /// <summary>Returns the error of a call that a core's loop didn't accept, because it is full or has stopped.</summary>
+    public static RpcException Unanswered(IApiNode node) => node.Stopping.IsCancellationRequested ? Stopping() : ApiErrors.Busy();
+
     /// <summary>Returns the error of a call whose token was cancelled.</summary>
     public static RpcException Interrupted(IApiNode node) => node.Stopping.IsCancellationRequested
         ? Stopping()
@@ -46,7 +49,7 @@ internal sealed class CoreCalls(IApiNode node)
                 Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
                     throw call.Deny(Denial.Forbidden(refused.Message)),
                 Refused refused => throw ApiErrors.Of(refused),
-                _ => throw ApiErrors.Busy(),
+                _ => throw Unanswered(node),
             };
         }
         catch (OperationCanceledException)
