@@ -32,6 +32,7 @@ public sealed partial class ScheduleTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Counting_the_occurrences_of_a_long_outage_is_bounded()
     {
         Save(new("@every 1s", Overlap: OverlapPolicy.Allow));
