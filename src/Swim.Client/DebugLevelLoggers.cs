@@ -22,8 +22,11 @@ internal sealed class DebugLevelLoggers(ILoggerFactory loggers) : ILoggerFactory
         public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(Lowered(logLevel));
 
         public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            inner.Log(Lowered(logLevel), eventId, state, exception, formatter);
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            var level = Lowered(logLevel);
+            inner.Log(level, eventId, state, exception, formatter);
+        }
 
         private static LogLevel Lowered(LogLevel level) => level is > LogLevel.Debug and < LogLevel.Critical ? LogLevel.Debug : level;
     }

@@ -6,7 +6,7 @@ public static class SwimErrorCodes
     /// <summary>The key belongs to a job of another handler or flow.</summary>
     public const string KeyTaken = "KEY_TAKEN";
 
-    /// <summary>A bulk retry has left the workflow out, because it was replaced or cancelled since, or its parent never succeeded.</summary>
+    /// <summary>A bulk retry skipped the workflow, because it was replaced or cancelled since, or its parent never succeeded.</summary>
     public const string Outdated = "OUTDATED";
 
     /// <summary>The call needs a newer version on all nodes.</summary>

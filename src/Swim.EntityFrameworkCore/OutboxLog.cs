@@ -42,6 +42,10 @@ internal static partial class OutboxLog
         + "To reuse a key, set IfKeyExists to Replace or SkipWhileOpen")]
     public static partial void KeyOfCancelledJob(ILogger log, string name, string key, string holder);
 
+    [LoggerMessage(2067, LogLevel.Information, "{Name} (job {Workflow}) runs with the arguments of a newer Replace call with its key. "
+        + "If this row's call was the newer one, check the clock of the program that wrote it")]
+    public static partial void Overtaken(ILogger log, string name, string workflow);
+
     [LoggerMessage(2060, LogLevel.Warning, "{Problem}")]
     public static partial void Abandoned(ILogger log, string problem);
 

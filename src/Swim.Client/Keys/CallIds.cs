@@ -9,6 +9,9 @@ internal static class CallIds
     public const string OutOfOrder = "CALL_OUT_OF_ORDER";
     public const string Ahead = "CALL_AHEAD";
 
+    /// <summary>The warning in the response to a <c>Replace</c> call that was stored with the arguments of a newer one.</summary>
+    public const string OvertakenWarning = "A newer Replace call with this key arrived first, so this job has that call's arguments.";
+
     private const int RepeatsMax = 3;
 
     // Nodes accept no call from further ahead. So after a clock was set back, rising times would keep outbox rows waiting.

@@ -15,7 +15,7 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed class KeyCalls(
     ReplicaCall call, CellStore store, RunWriter writes, KeyKeeper keeper, Duties duties, SubmitWaits waits, WriterCap cap,
-    KeyHistory history)
+    KeyHistory history, ClockMonitor clock)
 {
     /// <summary>The code of the refusal that offers a caller another call ID.</summary>
     public const string OutOfOrder = "CALL_OUT_OF_ORDER";
@@ -32,8 +32,8 @@ internal sealed class KeyCalls(
 
     private long NowUs => call.Now.WallMs * CallId.UsPerMs;
 
-    // The node's time follows a step back only slowly, whereas callers on the same machine see it at once.
-    private long MachineUs => NowUs - (call.Now.SetBackMs * CallId.UsPerMs);
+    // The node's time follows a step back only slowly, whereas callers see it at once.
+    private long MachineUs => NowUs - (clock.AgreedSetBackMs * CallId.UsPerMs);
 
     /// <summary>Returns a submission with a reusable key as it is to be stored, or with the ID under which it has been stored.</summary>
     public SubmitCommand Resolve(SubmitCommand submit)
@@ -108,7 +108,8 @@ internal sealed class KeyCalls(
         job.Phase == WorkflowPhase.Active
             && (policy == KeyPolicy.SkipWhileOpen || (policy == KeyPolicy.SkipUntilStarted && !job.HasStarted)));
 
-    private static long LatestUsOf(WorkflowCells job) => Math.Max(job.LatestCall.UnixUs, KeyedJobs.UnixUsOf(job.AskedWithoutCall));
+    private static long LatestUsOf(WorkflowCells job) =>
+        Math.Max(CallId.Max(job.Call, job.LatestRequest).UnixUs, KeyedJobs.UnixUsOf(job.AskedWithoutCall));
 
     // A job that enqueues itself passes on the call that started it, so one cancellation stops all later rounds, however late it arrives.
     private CallId? ChainStartOf(SubmitCommand submit)
@@ -151,7 +152,7 @@ internal sealed class KeyCalls(
         var latestUs = jobs.Select(LatestUsOf).Append(mark?.Call.UnixUs ?? 0).Append(replacement?.Call.UnixUs ?? 0).Max();
         var aheadUs = id.UnixUs - Math.Max(NowUs + AheadUsMax, latestUs + CallId.UsPerMs);
         var isBehind = id.UnixUs <= latestUs && !jobs.Exists(job => job.LatestCall == id);
-        var toleranceUs = call.Now.SetBackMs > 0 ? AheadUsMax : ImplausibleUs;
+        var toleranceUs = clock.AgreedSetBackMs > 0 ? AheadUsMax : ImplausibleUs;
         var wasClockSetBack = latestUs > MachineUs + toleranceUs && id.UnixUs <= MachineUs + AheadUsMax;
         if ((isNew && (aheadUs > 0 || isBehind)) || wasClockSetBack)
         {

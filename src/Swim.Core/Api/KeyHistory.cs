@@ -5,6 +5,7 @@ using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs.Keys;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
@@ -36,9 +37,12 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
             ? latest
             : null;
 
-    /// <summary>Records a call, unless a later one is recorded. <paramref name="retention"/> is that of its job, if it has its own.</summary>
+    /// <summary>Records a call, unless a later one is recorded. <paramref name="retention"/> is its job's own, if any.</summary>
     public void Write(KeyRecord record, CallId id, TimeSpan retention = default)
     {
+        // A node of release 0.5 would keep every record in memory.
+        if (NeededLevel.WhyNot(call, LanguageLevel.OfJobControl) is not null) return;
+
         // The place is still sealed only if its history file is unreadable.
         if (BucketOf(record.Place) is not { } bucket || bucket.MustLoad(record.Place)) return;
         if (!IsPlausible(id) || CancelMark.Find(bucket, record.ShadowPlace)?.Call >= id) return;
@@ -48,7 +52,9 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
         var lifetime = new[] { retention, settings.Retention, 2 * settings.Grace }.Max();
         var lifetimeMs = (long)Math.Min(lifetime.TotalMilliseconds, LifetimeMax.TotalMilliseconds);
         var stamp = writes.Tick();
-        var value = new TombstoneValue(HlcTimestamp.From(stamp.PhysicalMs + lifetimeMs, 0), KeyRecord.Outcome)
+        var previous = bucket.Forgotten.Find(CancelMark.IdOf(record.ShadowPlace));
+        var createdMs = Math.Max(stamp.PhysicalMs + lifetimeMs, previous is null ? 0 : CellPayloads.Tombstone(previous).Created.PhysicalMs);
+        var value = new TombstoneValue(HlcTimestamp.From(createdMs, 0), KeyRecord.Outcome)
         {
             Mark = new CancelMark(id, record.Namespace),
         };

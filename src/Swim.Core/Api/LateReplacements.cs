@@ -38,7 +38,8 @@ internal sealed class LateReplacements(ReplicaCall call, CellStore store, KeyHis
             ? id
             : null;
 
-    private static bool WasCancelled(WorkflowCells job) => job.Cause is StopCause.Cancelled or StopCause.KeepEffects or StopCause.RolledBack;
+    private static bool WasCancelled(WorkflowCells job) =>
+        job.Cause is StopCause.Cancelled or StopCause.KeepEffects or StopCause.RolledBack;
 
     private bool Overrides(WorkflowCells newer, SubmitCommand submit)
     {

@@ -21,8 +21,8 @@ internal sealed class RetryRelations(KeyHistory history, WorkflowCells job)
             return new Refused(RefusalReason.FailedPrecondition, Outdated, $"{reason} A bulk retry leaves this workflow out.");
         if (job.IsReplaced || job.OthersOfKey() is not [.., var other]) return null;
 
-        // The bulk retry may just have reopened an older job. This one replaces it or waits behind it, as its call would.
-        if (command.IsBulk && Replaces(job, other)) return null;
+        // The bulk retry may just have reopened an older job. This one replaces it or waits behind it, so that the newest runs last.
+        if (command.IsBulk && IsNewer(job, other)) return null;
         return new Refused(
             RefusalReason.FailedPrecondition, "KEY_TAKEN",
             $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
@@ -45,7 +45,10 @@ internal sealed class RetryRelations(KeyHistory history, WorkflowCells job)
     }
 
     private static bool Replaces(WorkflowCells newer, WorkflowCells older) =>
-        newer.Submission!.Terms?.Policy == KeyPolicy.Replace && older.HasReusableKey && newer.Call > older.Call;
+        newer.Submission!.Terms?.Policy == KeyPolicy.Replace && IsNewer(newer, older);
+
+    private static bool IsNewer(WorkflowCells one, WorkflowCells other) =>
+        one.HasReusableKey && other.HasReusableKey && one.Call > other.Call;
 
     private string? WhyOutdated()
     {

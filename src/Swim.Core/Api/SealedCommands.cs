@@ -63,7 +63,7 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads, KeyHisto
     // A damaged history file must not block a key. Only a bulk retry fails instead, because it could restore an old value.
     private Reply? Resume(BucketCommand command, bool isRead, Func<Reply?> serve)
     {
-        var canServe = isRead || (command is not RetryCommand { IsBulk: true } && !LacksWorkflow(command) && LacksKeyHistory(command));
+        var canServe = isRead || (command is not RetryCommand { IsBulk: true } && !LacksWorkflow(command));
         _withoutKeyHistory = isRead ? null : command;
         var reply = WhyNot(command, canServe) ?? serve();
         _withoutKeyHistory = null;

@@ -37,7 +37,8 @@ internal sealed class CommandParts
         var firm = new FirmChanges(call, writes, parts.Duties, parts.Agreement);
         var keyHistory = new KeyHistory(call, store, writes);
         Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties, firm, keyHistory);
-        Keys = new KeyCalls(call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap, keyHistory);
+        Keys = new KeyCalls(
+            call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap, keyHistory, replicator.Readiness.Clock);
         Accounts = new NamespaceAccounts(call, store);
         System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, _relay.AskForPart);

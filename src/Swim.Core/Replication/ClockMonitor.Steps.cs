@@ -20,6 +20,9 @@ internal sealed partial class ClockMonitor
     // A clock that is off has jumped by so much since OffByMs was measured.
     private long _unjudgedJumpMs;
 
+    /// <summary>How far the wall clock was set back, unless the other members say that only this machine's clock is wrong.</summary>
+    public long AgreedSetBackMs => call.Now.SetBackMs > 0 && (_samples.Count == 0 || IsStepAgreed) ? call.Now.SetBackMs : 0;
+
     private long StepMs => call.Now.SteppedMs - call.Now.SetBackMs;
 
     // A peer agrees if it runs on the new time, or if its own wall clock has made the same step.

@@ -148,12 +148,15 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     {
         var (bytes, batchBytes, looks, least, first) = (0L, 0L, 0L, LeastBytes, _nextBucket);
         var endedBytes = 0L;
+        var (records, recordBytes) = (new List<FamilyMark>(), 0L);
         for (var offset = 0; offset < Buckets.Count && bytes < Math.Max(least, BatchBytes); offset++)
         {
             if (store.Find((first + offset) % Buckets.Count) is not { } bucket) continue;
             foreach (var family in rules.FamiliesOf(bucket, Quiet, _isInUse).Values)
             {
-                if (batchBytes < BatchBytes) chosen.Add(family.Mark);
+                var isRecord = family is { Workflows: [], Tombstones: [var only] } && CancelMark.IsIn(only);
+                if (batchBytes < BatchBytes) (isRecord ? records : chosen).Add(family.Mark);
+                if (isRecord) recordBytes += family.HeldBytes;
                 batchBytes += Math.Max(family.CopyBytes, FamilyBytesMin);
                 bytes += family.HeldBytes;
             }
@@ -162,6 +165,13 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
             var count = bucket.WorkflowCount + bucket.Forgotten.TombstoneCount + 1;
             looks += count;
             if (Spends((long)count * LookBytes)) yield return Step.GoesOn;
+        }
+
+        // Reusing a key overwrites its record, and that has the record's whole file rewritten. So records get files of their own.
+        if (records.Count > 0 && (2 * recordBytes >= bytes || chosen.Count == 0))
+        {
+            chosen.Clear();
+            chosen.AddRange(records);
         }
 
         if (bytes >= least && chosen.Count > 0)

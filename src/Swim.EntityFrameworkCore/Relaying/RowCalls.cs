@@ -100,7 +100,9 @@ internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken
                 ? new RowAnswer(result.Workflow.Acked, $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.")
                 : Refused(result.Error);
             _blocked.Note(call.Submission.Request, result.Error);
-            if (result is { IsStored: true, Workflow.IsExisting: true }) await WarnIfCancelledAsync(call, result.Workflow).ConfigureAwait(false);
+            if (!result.IsStored) continue;
+            if (result.Workflow.Warnings.Contains(CallIds.OvertakenWarning)) OutboxLog.Overtaken(log, call.Row.Name, result.Workflow.Id);
+            if (result.Workflow.IsExisting) await WarnIfCancelledAsync(call, result.Workflow).ConfigureAwait(false);
         }
     }
 
@@ -113,7 +115,8 @@ internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken
         try
         {
             var run = await call.Submission.HeadOfAsync(client, holder.Id, cancel).ConfigureAwait(false);
-            if (run?.State == V1.WorkflowState.Cancelled) OutboxLog.KeyOfCancelledJob(log, call.Row.Name, request.IdempotencyKey, holder.Id);
+            if (run?.State == V1.WorkflowState.Cancelled)
+                OutboxLog.KeyOfCancelledJob(log, call.Row.Name, request.IdempotencyKey, holder.Id);
         }
         catch (SwimException)
         {
@@ -124,7 +127,11 @@ internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken
 
     private Task CancelAllAsync(List<RowCall> calls)
     {
-        var limit = new ParallelOptions { MaxDegreeOfParallelism = client.Surroundings.SubmitLimits.Concurrency, CancellationToken = cancel };
+        var limit = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = client.Surroundings.SubmitLimits.Concurrency,
+            CancellationToken = cancel,
+        };
         return calls.Count == 0 ? Task.CompletedTask : Parallel.ForEachAsync(calls, limit, (call, _) => CancelAsync(call));
     }
 

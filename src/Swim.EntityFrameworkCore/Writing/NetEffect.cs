@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Microsoft.EntityFrameworkCore;
 using Swim.Client;
 using Swim.Client.Keys;
 using Swim.V1;
@@ -6,35 +7,46 @@ using Swim.V1;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// Reduces the keyed rows of one save to their net effect. A relay can't do that, because the rows may fall into different batches, and
-/// a job may start before the row that cancels or replaces it is sent.
+/// Reduces the unsaved rows of each key to their net effect. A relay can't do that, because the rows may fall into different batches.
+/// It happens at each call instead of at the save, because an interceptor can add rows after the save has begun.
 /// </summary>
-internal static class NetEffect
+internal sealed class NetEffect(DbContext db)
 {
-    /// <summary>Returns the rows that must not be saved. <paramref name="rows"/> are in the order of their calls.</summary>
-    public static List<SwimOutboxRow> Reduce(IEnumerable<(SwimOutboxRow Row, SubmitWorkflowRequest Request)> rows)
+    private readonly Dictionary<(string Namespace, string Key), Stack<Call>> _unsaved = [];
+
+    /// <summary>Detaches the rows that a new row cancels or replaces. Returns false if the new row itself would be skipped.</summary>
+    /// <param name="row">The new row.</param>
+    /// <param name="request">The request in that row.</param>
+    /// <param name="restsOn">The transaction whose rollback would drop the row, if any.</param>
+    public bool TryAdd(SwimOutboxRow row, SubmitWorkflowRequest request, TransactionState? restsOn)
     {
-        var dropped = new List<SwimOutboxRow>();
-        foreach (var calls in rows.Select(static row => new Call(row.Row, row.Request)).GroupBy(static call => KeyOrder.KeyOf(call.Request)))
+        if (!CancelRows.MayReach(request, row.Id)) return true;
+        var (key, call) = (KeyOrder.KeyOf(request), new Call(row, request, restsOn));
+        if (!_unsaved.TryGetValue(key, out var calls)) _unsaved[key] = calls = new();
+
+        // Two rows can be combined only if they will be saved or dropped together.
+        while (calls.TryPeek(out var earlier) && earlier.RestsOn == restsOn && db.Entry(earlier.Row).State == EntityState.Added)
         {
-            var kept = new Stack<Call>();
-            foreach (var call in calls)
+            if (Overrides(call, earlier))
             {
-                while (kept.TryPeek(out var earlier) && Overrides(call, earlier)) dropped.Add(kept.Pop().Row);
-                if (kept.TryPeek(out var holder) && IsSkippedFor(call, holder))
-                {
-                    TakeOverCallId(holder, call);
-                    dropped.Add(call.Row);
-                }
-                else
-                {
-                    kept.Push(call);
-                }
+                db.Entry(calls.Pop().Row).State = EntityState.Detached;
+                continue;
             }
+
+            if (!IsSkippedFor(call, earlier)) break;
+
+            // Another caller may have cancelled the key between the two calls, and that must not cancel the later one.
+            earlier.Request.CallId = request.CallId;
+            earlier.Row.Request = earlier.Request.ToByteArray();
+            return false;
         }
 
-        return dropped;
+        calls.Push(call);
+        return true;
     }
+
+    /// <summary>Forgets all rows, which have been saved or discarded.</summary>
+    public void Clear() => _unsaved.Clear();
 
     private static bool Overrides(Call later, Call earlier) =>
         CancelRows.IsCancel(later.Request) || (later.Request.IfKeyExists == IfKeyExists.Replace && later.Row.Name == earlier.Row.Name);
@@ -43,12 +55,5 @@ internal static class NetEffect
         later.Row.Name == holder.Row.Name && later.Request.IfKeyExists == holder.Request.IfKeyExists
         && (OlderNodes.HasKeyRule(later.Request) || later.Row.HasBusinessKey);
 
-    // Another caller may have cancelled the key between the two calls, and that must not cancel the later one.
-    private static void TakeOverCallId(Call holder, Call skipped)
-    {
-        holder.Request.CallId = skipped.Request.CallId;
-        holder.Row.Request = holder.Request.ToByteArray();
-    }
-
-    private sealed record Call(SwimOutboxRow Row, SubmitWorkflowRequest Request);
+    private sealed record Call(SwimOutboxRow Row, SubmitWorkflowRequest Request, TransactionState? RestsOn);
 }

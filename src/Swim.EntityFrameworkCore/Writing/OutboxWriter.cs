@@ -144,9 +144,7 @@ internal sealed record OutboxWriter
             CopiedIds.Check(db, submission, generated, Warn);
         }
 
-        var row = RowOf(db, submission);
-        db.Add(row);
-        pending.Add(row, submission.Request, generated.Untracked);
+        pending.Add(RowOf(db, submission), submission.Request, generated.Untracked);
     }
 
     private SwimOutboxRow RowOf(DbContext db, Submission submission)

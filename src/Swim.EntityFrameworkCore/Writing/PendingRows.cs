@@ -17,6 +17,7 @@ internal sealed class PendingRows(DbContext db)
 
     private readonly List<Pending> _rows = [];
     private readonly Dictionary<string, int> _counts = [];
+    private readonly NetEffect _netEffect = new(db);
 
     // These were unsaved beside a row that rests on a transaction, before that ended. The row may be meant for one of them.
     private readonly HashSet<object> _companions = new(ReferenceEqualityComparer.Instance);
@@ -28,7 +29,7 @@ internal sealed class PendingRows(DbContext db)
         var rows = ByContext.GetValue(db, static db => new PendingRows(db));
         rows._writer = writer;
         // A pooled context may never have saved what its last user enqueued.
-        if (rows._rows is [var first, ..] && !rows.IsAdded(first.Row)) rows.Prune();
+        if (rows._rows is [.., var last] && !rows.IsAdded(last.Row)) rows.Prune();
         return rows;
     }
 
@@ -40,16 +41,16 @@ internal sealed class PendingRows(DbContext db)
     /// <summary>False once many unsaved rows of this name have passed the same checks.</summary>
     public bool IsWorthSearching(string name) => _counts.GetValueOrDefault(name) < SearchesMax;
 
+    /// <summary>Adds a row to the context, unless an unsaved row with its key already stands for it.</summary>
     public void Add(SwimOutboxRow row, V1.SubmitWorkflowRequest request, IReadOnlyList<UsedValue> untracked)
     {
         _counts[row.Name] = _counts.GetValueOrDefault(row.Name) + 1;
         var transaction = TransactionState.Of(db);
         // A retrying strategy repeats the call together with any kind of change.
         var followsChanges = ExecutionStrategy.Current is null ? transaction?.HasAcceptedChanges : transaction?.HasChanges;
-        _rows.Add(new Pending(row, followsChanges == true ? transaction : null, ExecutionStrategy.Current, untracked)
-        {
-            KeyedRequest = CancelRows.MayReach(request, row.Id) ? request : null,
-        });
+        var restsOn = followsChanges == true ? transaction : null;
+        if (_netEffect.TryAdd(row, request, restsOn))
+            _rows.Add(new Pending(db.Add(row).Entity, restsOn, ExecutionStrategy.Current, untracked));
         if (followsChanges != true || !IsWorthSearching(row.Name)) return;
         NoteCompanions();
         // A pooled context forgets its subscribers, so this is renewed.
@@ -64,13 +65,12 @@ internal sealed class PendingRows(DbContext db)
         Prune();
         if (_rows.Exists(static pending => pending.RestsOn is { IsRolledBack: false })) NoteCompanions();
         GeneratedValues.CheckStillUntracked(db, [.. _rows.SelectMany(static pending => pending.Untracked)]);
-        var keyed = from pending in _rows where pending.KeyedRequest is not null select (pending.Row, pending.KeyedRequest!);
-        foreach (var row in NetEffect.Reduce(keyed)) db.Entry(row).State = EntityState.Detached;
     }
 
     public void OnSaved(TransactionState? transaction)
     {
         if (_rows.Count == 0) return;
+        _netEffect.Clear();
         // A save that does not accept its changes leaves them added.
         Prune();
         var (writer, database, context) = (_writer, DatabaseName.Of(db), db.GetType());
@@ -109,16 +109,14 @@ internal sealed class PendingRows(DbContext db)
     {
         _rows.RemoveAll(pending => !IsAdded(pending.Row));
         _counts.Clear();
-        if (_rows.Count == 0) _companions.Clear();
+        if (_rows.Count > 0) return;
+        _companions.Clear();
+        _netEffect.Clear();
     }
 
     private bool IsAdded(SwimOutboxRow row) => db.Entry(row).State == EntityState.Added;
 
     private sealed record Pending(
         SwimOutboxRow Row, TransactionState? RestsOn, ExecutionStrategy? Strategy,
-        IReadOnlyList<UsedValue> Untracked)
-    {
-        /// <summary>The row's request if the key rules apply to it, and null otherwise.</summary>
-        public V1.SubmitWorkflowRequest? KeyedRequest { get; init; }
-    }
+        IReadOnlyList<UsedValue> Untracked);
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Grpc.Core;
+using Swim.Client.Keys;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
@@ -71,12 +72,13 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             ? DrawCallAndStoreAsync(command, terms, context)
             : StoreAsync(command, context);
         var reply = await stored.ConfigureAwait(false);
+        var wasOvertaken = terms?.Policy == KeyPolicy.Replace && reply.Id.Content != id.Content;
         return new SubmitWorkflowResponse
         {
             WorkflowId = reply.Id.ToString(),
             Acked = ProtoMapping.ToProto(reply.Acked),
             Existing = reply.Existing,
-            Warnings = { reply.Existing ? [] : _compiler.Warnings(read, inputBytes) },
+            Warnings = { reply.Existing ? [] : wasOvertaken ? [CallIds.OvertakenWarning] : _compiler.Warnings(read, inputBytes) },
         };
     }
 

@@ -14,6 +14,6 @@ internal sealed record KeyCall(string Key, CallId Id, WorkflowId? Job)
     /// <summary>When it was answered; null while it was not.</summary>
     public TimeSpan? AnsweredAt { get; set; }
 
-    /// <summary>True if that workflow was stored for this call. If the call was late, the workflow has the content of a newer call.</summary>
+    /// <summary>True if that workflow was stored for this call. A late call's workflow has the content of a newer call.</summary>
     public bool Owns(WorkflowId? workflow) => Job is { } own && own.Place == workflow?.Place;
 }

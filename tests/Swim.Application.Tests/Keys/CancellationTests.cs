@@ -4,7 +4,7 @@ using Swim.EntityFrameworkCore;
 
 namespace Swim.Application.Tests.Keys;
 
-/// <summary>A cancellation by key ends the work, or the log says why it can't.</summary>
+/// <summary>Cancelling or replacing by key ends the earlier work, or the log says what happened instead.</summary>
 [Collection(nameof(Databases))]
 public sealed class CancellationTests(Databases databases)
 {
@@ -23,6 +23,38 @@ public sealed class CancellationTests(Databases databases)
         Assert.Equal(150, await db.SaveChangesAsync());
         await shop.SettleAsync();
         Assert.Equal([0], _runs);
+    }
+
+    [Fact]
+    public async Task A_call_is_not_skipped_for_a_row_that_a_rollback_drops()
+    {
+        await using var shop = await StartAsync();
+        var db = shop.Db();
+        await using (var transaction = await db.Database.BeginTransactionAsync())
+        {
+            db.Add(new Order());
+            await db.SaveChangesAsync();
+            db.Enqueue<Feeds>(f => f.Read(1), new() { Key = "order" });
+            await transaction.RollbackAsync();
+        }
+
+        db.Enqueue<Feeds>(f => f.Read(2), new() { Key = "order" });
+        await db.SaveChangesAsync();
+        await shop.SettleAsync();
+        Assert.Equal([2], _runs);
+    }
+
+    [Fact]
+    public async Task A_row_that_gets_the_arguments_of_a_newer_call_is_logged()
+    {
+        await using var shop = await StartAsync();
+        var options = new JobOptions { Key = "order", IfKeyExists = KeyRule.Replace };
+        shop.Db().Enqueue<Feeds>(f => f.Read(1), options);
+        await (await shop.Client.EnqueueAsync<Feeds>(f => f.Read(2), options)).EndAsync();
+        await shop.Db().SaveChangesAsync();
+        await shop.SettleAsync();
+        Assert.Equal([2, 2], _runs);
+        Assert.Equal([2067], shop.OutboxEvents());
     }
 
     [Fact]

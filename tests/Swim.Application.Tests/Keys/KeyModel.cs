@@ -83,7 +83,7 @@ internal sealed class KeyModel
     {
         foreach (var job in _jobs.FindAll(job => job is { State: State.Failed, IsOutdated: false } && job.WantedAt > _cancelledAt))
         {
-            if (Open.Exists(other => job.Call.Rule != KeyRule.Replace || other.Call.Time > job.Call.Time)) continue;
+            if (Open.Exists(other => other.Call.Time > job.Call.Time)) continue;
             (job.State, job.RetriedAt) = (State.Waiting, time);
             Settle();
         }

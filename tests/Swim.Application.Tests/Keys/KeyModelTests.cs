@@ -100,7 +100,8 @@ public sealed class KeyModelTests(Databases databases)
             control.Gate = gate.Id;
             await gate.EndAsync();
             var (ending, next) = control.Order;
-            if (ending == Ending.EnqueueNext) await jobs.EnqueueAsync<Prices>(p => p.PublishAsync(next.Argument, default!), OptionsOf(next));
+            if (ending == Ending.EnqueueNext)
+                await jobs.EnqueueAsync<Prices>(p => p.PublishAsync(next.Argument, default!), OptionsOf(next));
             else if (ending != Ending.Succeed) throw new TaskFailedException("DOWN", "down") { Retryable = ending == Ending.RetryLater };
         }
     }

@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Node.Grpc;
-using Swim.Node.Schedules;
 using Xunit;
 
 namespace Swim.Node.Tests.Schedules;

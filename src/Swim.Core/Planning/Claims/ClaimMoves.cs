@@ -67,7 +67,9 @@ internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter wr
     {
         if (call.Now.Ticks < claim.KeyDueTicks || call.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;
         claim.KeyDueTicks = call.Now.After(WorkerTiming.PingPeriod / 2);
-        var holdsJobKey = cells.Root is { Submission: not null } root && (root.HasReusableKey || root.OthersOfKey().Count > 0);
+        // After a cancellation, the next job with the key may be enqueued at any time.
+        var holdsJobKey = cells.Root is { Submission: not null } root
+            && (root is { HasReusableKey: true, Phase: not WorkflowPhase.Active } || root.OthersOfKey().Count > 0);
         if (holdsJobKey || cells.Definition!.Tasks[attempt.Task].Scheduling.Limits.Any(static limit => !limit.IsRate))
             call.Send(claim.Executor, new AttemptHasKey(attempt));
     }

@@ -43,7 +43,8 @@ internal static class KeyedJobs
         /// <summary>Like its latest call, except that a job in a chain counts from the start of that chain.</summary>
         public CallId LatestRequest => CallId.Max(cells.Submission!.Terms?.Requested ?? default, cells.SkippedCall);
 
-        private CallId SkippedCall => cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
+        private CallId SkippedCall =>
+            cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
 
         /// <summary>
         /// When it was last asked for without a call ID: by a direct plain submission, or by a retry. It is zero otherwise.
