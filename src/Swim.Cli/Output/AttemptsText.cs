@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Client;
 using Swim.V1;
 
 namespace Swim.Cli.Output;

@@ -1,3 +1,4 @@
+using Swim.Client;
 using Swim.Node.Drawing;
 using Swim.V1;
 using static System.FormattableString;

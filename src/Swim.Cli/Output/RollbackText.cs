@@ -1,3 +1,4 @@
+using Swim.Client;
 using Swim.V1;
 
 namespace Swim.Cli.Output;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Swim.Client;
 using Swim.Node.Drawing;
 using Swim.V1;
 

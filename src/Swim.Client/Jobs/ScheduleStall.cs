@@ -29,6 +29,8 @@ internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogge
         }
     }
 
+    private string CancelCommand(string id) => $"swim cancel {id}{ShellText.NamespaceOption(@namespace)}";
+
     private void Clear()
     {
         _warnsAt = null;
@@ -47,7 +49,7 @@ internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogge
 
     private async Task<string?> WhyHeldAsync(Schedule stored, CancellationToken cancel)
     {
-        if (stored.Problem.Length > 0) return $"{stored.Problem} Remove that cause; 'swim cancel' ends a run that is in the way.";
+        if (stored.Problem.Length > 0) return $"{stored.Problem} Remove that cause; '{CancelCommand("ID")}' ends a run that is in the way.";
         if (_warnsAt is null && stored.Skipped == (_seen?.Skipped ?? 0)) return null;
         var last = await FindAsync(stored.LastWorkflowId, cancel).ConfigureAwait(false);
         if (!HasSkippedAfter(last, stored)) return null;
@@ -55,7 +57,7 @@ internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogge
             return await WhyTriggeredAsync(stored.Name, cancel).ConfigureAwait(false);
         var explained = await client.ExplainAsync(id, "", @namespace, cancel).ConfigureAwait(false);
         var cause = explained.Tasks.FirstOrDefault(static task => task.Reason != WaitReason.Dependencies)?.Text ?? "It is running.";
-        return $"Its run {id} has not ended: {cause} Let it finish, end it with 'swim cancel {id}', or choose another Overlap.";
+        return $"Its run {id} has not ended: {cause} Let it finish, end it with '{CancelCommand(id)}', or choose another Overlap.";
     }
 
     private async Task<string?> WhyTriggeredAsync(string name, CancellationToken cancel)
@@ -68,7 +70,7 @@ internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogge
             PageSize = 1,
         };
         return (await client.ListAsync(request, cancel).ConfigureAwait(false)).Workflows is [{ WorkflowId: var id }]
-            ? $"A run that was triggered by hand is in the way. Let it finish, or end it with 'swim cancel {id}'."
+            ? $"A run that was triggered by hand is in the way. Let it finish, or end it with '{CancelCommand(id)}'."
             : null;
     }
 

@@ -80,6 +80,16 @@ public sealed class StalledScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task The_suggested_command_has_the_namespace()
+    {
+        await using var cluster = Logging(static swim => swim.AddSchedule("stock", "@hourly", Endless, 1, new() { Namespace = "shop" }));
+
+        await cluster.AdvanceAsync(TimeSpan.FromHours(5));
+
+        Assert.Matches("'swim cancel [0-9a-f]{32} --namespace shop'", await ProblemAsync(cluster));
+    }
+
+    [Fact]
     public async Task A_schedule_that_skips_some_ticks_is_not_reported()
     {
         var slow = Flow.Identity<int>().Delay(TimeSpan.FromMinutes(25));

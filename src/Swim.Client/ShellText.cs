@@ -1,4 +1,4 @@
-namespace Swim.Cli.Output;
+namespace Swim.Client;
 
 /// <summary>Writes names into suggested commands, so that pasting one into a POSIX shell acts on the same object.</summary>
 internal static class ShellText
