@@ -15,7 +15,8 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
     /// <summary>Empty where it is not there.</summary>
     public string this[string name] => fields.GetValueOrDefault(name, "");
 
-    public IEnumerable<KeyValuePair<string, string>> Fields => fields;
+    /// <summary>All fields, spelled as by <see cref="TextOf"/>.</summary>
+    public IEnumerable<KeyValuePair<string, string>> Fields => fields.Keys.Select(name => KeyValuePair.Create(name, TextOf(name)));
 
     /// <summary>The first screen of the same namespace.</summary>
     public PageAddress Home => new PageAddress(None).With("namespace", this["namespace"]);
@@ -36,17 +37,18 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
     /// <summary>The dialog of an action, for one task, event or schedule if <paramref name="on"/> names it.</summary>
     public PageAddress Asking(string action, string on = "") => Plain.With("do", action).With("on", on);
 
+    /// <summary>Returns a field as a link or a form must spell it.</summary>
+    public string TextOf(string name) => HoldsName(name) ? TypedName.Format(this[name]) : this[name];
+
     /// <summary>0 unless the field is a whole number.</summary>
     public int Number(string name) => int.TryParse(this[name], out var number) ? Math.Max(0, number) : 0;
 
     public override string ToString() =>
-        "?" + string.Join('&', fields.Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}"));
+        "?" + string.Join('&', Fields.Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}"));
 
-    // Some names can begin or end with spaces, and trimming one would select a different object.
-    private PageAddress WithInput(string name, string value) => With(name, name switch
-    {
-        "namespace" or "key" or "on" or "code" or "q" => value,
-        "label" when value.Contains('=', StringComparison.Ordinal) => value.TrimStart(),
-        _ => value.Trim(),
-    });
+    private static bool HoldsName(string field) => field is "namespace" or "key" or "label" or "on" or "code";
+
+    // RunSearch decides whether the spaces around the search text count.
+    private PageAddress WithInput(string name, string text) =>
+        With(name, name == "q" ? text : HoldsName(name) ? TypedName.Parse(text) : text.Trim());
 }

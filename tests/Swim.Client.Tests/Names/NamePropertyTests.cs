@@ -61,7 +61,7 @@ public sealed class NamePropertyTests(NodeFixture node) : IClassFixture<NodeFixt
 
         space = NewNamespace();
         ids = await SubmitAsync(key, one => new() { Namespace = space, Document = Waiting, IdempotencyKey = one });
-        using var form = new FormUrlEncodedContent([new("action", "submit"), new("document", Waiting), new("key", key)]);
+        using var form = new FormUrlEncodedContent([new("action", "submit"), new("document", Waiting), new("key", Typed(key))]);
         AssertOnlyFirst(ids, await node.PostAsync($"?view=submit&namespace={space}", form));
         AssertOnlyFirst(ids, await node.CliAsync(["submit", "-", "--namespace", space, $"--key={key}"], Waiting));
     });
@@ -73,8 +73,10 @@ public sealed class NamePropertyTests(NodeFixture node) : IClassFixture<NodeFixt
         const string Group = "tasks: [{ id: g, tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }] }]";
         var ids = await SubmitAsync(space, one => new() { Namespace = one, Document = Group });
 
-        var page = await node.GetAsync($"?namespace={Escape(space)}");
+        var page = await node.GetAsync($"?namespace={Escape(Typed(space))}");
         AssertOnlyFirst(ids, page);
+        AssertOnlyFirst(ids, await node.ResubmitAsync(page, "inline"));
+        AssertOnlyFirst(ids, await node.ResubmitAsync(page, "filter"));
         AssertOnlyFirst(ids, await node.GetAsync(LinkIn(page, ("run", ids[0]))));
         AssertOnlyFirst(ids, await node.GetAsync($"/v1/workflows?namespace={Escape(space)}"));
         AssertOnlyFirst(ids, await node.CliAsync(["list", "-o", "json", $"--namespace={space}"]));
@@ -126,7 +128,9 @@ public sealed class NamePropertyTests(NodeFixture node) : IClassFixture<NodeFixt
         var space = NewNamespace();
         var label = Json(new { tag = text });
         var ids = await SubmitAsync(text, one => new() { Namespace = space, Document = Waiting, Labels = { ["tag"] = one } });
-        AssertOnlyFirst(ids, await node.GetAsync(LinkIn(await node.GetAsync($"?namespace={space}"), ("label", $"tag={text}"))));
+        var page = await node.GetAsync(LinkIn(await node.GetAsync($"?namespace={space}"), ("label", $"tag={text}")));
+        AssertOnlyFirst(ids, page);
+        AssertOnlyFirst(ids, await node.ResubmitAsync(page, "filter"));
         AssertOnlyFirst(ids, await node.GetAsync($"/v1/workflows?namespace={space}&labels=tag={Escape(text)}"));
         AssertOnlyFirst(ids, await node.CliAsync(["bulk", "cancel", "--namespace", space, "--label", label]));
 
@@ -180,6 +184,31 @@ public sealed class NamePropertyTests(NodeFixture node) : IClassFixture<NodeFixt
             Assert.Equal([name], ListWorkersResponse.Parser.ParseJson(list).Groups.Select(static group => group.Pool).Distinct());
         await worker.StopAsync();
     });
+
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public async Task The_dashboard_ignores_spaces_around_typed_text()
+    {
+        var space = NewNamespace();
+        var ids = await SubmitAsync("order-7", one => new()
+        {
+            Namespace = space,
+            Document = Waiting,
+            IdempotencyKey = one,
+            IfKeyExists = IfKeyExists.Replace,
+            Labels = { ["tag"] = one },
+        });
+        string[] filters = ["q=+order-7+", "key=+order-7+", "label=+tag=order-7+"];
+        foreach (var filter in filters) AssertOnlyFirst(ids, await node.GetAsync($"?namespace=+{space}+&{filter}"));
+
+        var run = (await Client.SubmitAsync(new() { Namespace = space, Document = Waiting, IdempotencyKey = "once" })).WorkflowId;
+        using var submit = new FormUrlEncodedContent([new("action", "submit"), new("document", Waiting), new("key", " once ")]);
+        Assert.Contains(run, await node.PostAsync($"?view=submit&namespace={space}", submit));
+
+        using var signal = new FormUrlEncodedContent([new("action", "signal"), new("target", run), new("event", "go ")]);
+        await node.PostAsync($"?run={run}&namespace={space}", signal);
+        Assert.Equal(WorkflowState.Succeeded, (await Client.WaitAsync(run, space).WaitAsync(TimeSpan.FromSeconds(60))).State);
+    }
 
     [Theory]
     [Trait("Speed", "Long")]

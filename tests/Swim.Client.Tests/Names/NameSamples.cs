@@ -10,7 +10,10 @@ internal sealed class NameSamples(string[] examples, string[] fragments)
 
     /// <summary>Keys, namespaces, events, members, headers, label values and workflow names: any text without control characters.</summary>
     public static NameSamples Texts { get; } = new(
-        [" a ", " ", ",", "a/b", "a%2Fb", "%41", "a:b", "..", "-", "--", "--wait=yes", "-o:json", "a,b=c", "it's", new('x', 255)],
+        [
+            " a ", " ", "\"a\"", "\" a \"", ",", "a/b", "a%2Fb", "%41", "a:b", "..", "-", "--", "--wait=yes", "-o:json", "a,b=c", "it's",
+            new('x', 255),
+        ],
         ["a", "B", " ", "\u00a0", "/", "\\", "%", "%2f", "+", "&amp;", "?", "#", "=", ":", ";", "\"", "<", "-", "/h", "@", "é", "😀"]);
 
     public static NameSamples Schedules { get; } =
@@ -24,7 +27,7 @@ internal sealed class NameSamples(string[] examples, string[] fragments)
     {
         string[] all =
         [
-            name, name.Trim(), name.Split(':', ',', '#', '?', '&')[0], name.ToUpperInvariant(), name.Replace('+', ' '),
+            name, name.Trim(), name.Split(':', ',', '#', '?', '&')[0], name.ToUpperInvariant(), name.Replace('+', ' '), name.Trim('"'),
             name.Replace("/", "%2F"), name.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase), name.Replace("=yes", "=true"), "other",
         ];
         return [.. all.Where(static one => one.Length > 0).Distinct()];

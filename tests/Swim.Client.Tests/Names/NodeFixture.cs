@@ -27,7 +27,11 @@ public sealed partial class NodeFixture : IAsyncLifetime
     /// <summary>Returns the page's first link with these query values.</summary>
     public static string LinkIn(string page, params (string Field, string Value)[] wanted) => Link().Matches(page)
         .Select(static link => WebUtility.HtmlDecode(link.Groups[1].Value).Split('#')[0])
-        .First(link => wanted.All(one => QueryHelpers.ParseQuery(link).GetValueOrDefault(one.Field) == one.Value));
+        .First(link => wanted.All(one => QueryHelpers.ParseQuery(link).GetValueOrDefault(one.Field) == Typed(one.Value)));
+
+    /// <summary>Returns what a user types into the dashboard for a name.</summary>
+    public static string Typed(string name) =>
+        name != name.Trim() || (name is ['"', .. var inner, '"'] && Typed(inner) != inner) ? $"\"{name}\"" : name;
 
     public async Task InitializeAsync()
     {
@@ -80,11 +84,19 @@ public sealed partial class NodeFixture : IAsyncLifetime
     public async Task ClickAsync(string page, string action, string name)
     {
         var form = Dialog().Match(await GetAsync(LinkIn(page, ("do", action), ("on", name))));
-        var fields = Input().Matches(form.Value)
-            .Select(static input => KeyValuePair.Create(input.Groups[1].Value, WebUtility.HtmlDecode(input.Groups[2].Value)));
-        using var content = new FormUrlEncodedContent(fields);
+        using var content = ContentOf(form.Value);
         await PostAsync(WebUtility.HtmlDecode(form.Groups[1].Value), content);
     }
+
+    /// <summary>Submits the page's form of that CSS class unchanged.</summary>
+    public async Task<string> ResubmitAsync(string page, string form)
+    {
+        using var content = ContentOf(page.Split($"<form class=\"{form}\"")[1].Split("</form>")[0]);
+        return await GetAsync($"?{await content.ReadAsStringAsync()}");
+    }
+
+    private static FormUrlEncodedContent ContentOf(string form) => new(Input().Matches(form)
+        .Select(static input => KeyValuePair.Create(input.Groups[1].Value, WebUtility.HtmlDecode(input.Groups[2].Value))));
 
     [GeneratedRegex("href=\"(\\?[^\"]*)\"")]
     private static partial Regex Link();

@@ -40,7 +40,8 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     public static readonly PageAction Signal = new(
         "signal", "Signal", nameof(WorkflowsService.SignalWorkflow), "The event is kept until a task waits for it.",
-        static (visit, target, form) => SignalAsync(visit, target with { Part = form["event"] }, form, form["payload"].Trim()))
+        static (visit, target, form) =>
+            SignalAsync(visit, target with { Part = TypedName.Parse(form["event"]) }, form, form["payload"].Trim()))
     { AppliesTo = static run => run.State == WorkflowState.Running };
 
     public static readonly PageAction Pause = new(

@@ -38,7 +38,7 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     {
         var (request, text) = (RequestOf(visit), visit.Address["q"]);
         // Spaces around pasted text are ignored, unless a key has exactly those spaces.
-        if (text != text.Trim() && !await IsKeyAsync(visit, text).ConfigureAwait(false)) text = text.Trim();
+        if (TypedName.Parse(text) is var name && name != text && !await IsKeyAsync(visit, text).ConfigureAwait(false)) text = name;
         if (text.Length == 0) return new RunSearch(visit, request);
         if (await IdOfAsync(visit, text).ConfigureAwait(false) is { } id) request.IdPrefix = id;
         else request.NamePart = text;

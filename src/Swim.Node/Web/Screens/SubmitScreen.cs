@@ -30,7 +30,7 @@ internal sealed record SubmitScreen() : Screen("Submit", "submit")
     {
         // Browsers send each line break as CR LF, which would change the texts of the document.
         var document = form["document"].Replace("\r\n", "\n", StringComparison.Ordinal);
-        var screen = new SubmitScreen { Document = document, Input = form["input"].Trim(), Key = form["key"] };
+        var screen = new SubmitScreen { Document = document, Input = form["input"].Trim(), Key = TypedName.Parse(form["key"]) };
         screen = await screen.CheckAsync(visit).ConfigureAwait(false);
         if (screen.Verdict?.Valid != true || form["action"] != "submit") return (null, new Page(screen, visit));
         var request = new SubmitWorkflowRequest
