@@ -63,6 +63,25 @@ public sealed class ReturningInstanceTests
         Assert.Single(returned.Lines(NoPeerFound));
     }
 
+    [Fact]
+    [Trait("Speed", "Long")]
+    public async Task It_can_stop_during_the_search_and_fires_its_schedules_after_the_next_one()
+    {
+        await using var all = Deploy();
+        await LeaveOpenJobsAsync(all, Discovery);
+        _store.Available = new TaskCompletionSource().Task;
+        var searching = await all.StartAsync("b", Discovery);
+        await searching.Client.CreateScheduleAsync(
+            new() { Name = "s", Cron = "@every 1s", Document = "tasks: [{ id: t, tool: 'work:run' }]" });
+
+        await searching.StopAsync();
+        Assert.Empty(_journal.Lines);
+        Assert.Empty(searching.Lines(NoPeerFound));
+        await all.StartAsync("b", "DiscoverySeconds=1");
+
+        await UntilAsync("the jobs and the schedule have run", () => _journal.Lines.Count > Jobs);
+    }
+
     // Both disks get the jobs, and b saves a as dead. Returns the port that a had.
     private static async Task<int> LeaveOpenJobsAsync(Instances all, string setting)
     {
