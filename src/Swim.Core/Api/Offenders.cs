@@ -29,8 +29,9 @@ internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter wri
         var (what, how) = command is ScheduleCommand schedule
             ? ($"Schedule {schedule.Name}", $"swim schedule delete {schedule.Name}")
             : ($"Workflow {root}", $"swim delete {root}");
+        var where = command is BucketCommand { Subject.Namespace: not ("" or "default") and var space } ? $" in namespace '{space}'" : "";
         return new Refused(RefusalReason.FailedPrecondition, "SET_ASIDE",
-            $"{what} has stopped {call.Placement.NameOf(call.Self)} twice, and is set aside there. Delete it with '{how}'.");
+            $"{what} has stopped {call.Placement.NameOf(call.Self)} twice, and is set aside there. Delete it{where} with '{how}'.");
     }
 
     /// <summary>Carries out the deletion of one. The command then finds it deleted, and is answered as a repeated one is.</summary>
