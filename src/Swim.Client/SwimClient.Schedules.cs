@@ -21,6 +21,7 @@ public sealed partial class SwimClient
     {
         request = request.Clone();
         OlderNodes.Guard(request);
+        if (!request.DryRun) Surroundings.Hooks.OnScheduleStarted(request.Name);
         try
         {
             var saved = await _caller.CallAsync(
@@ -65,6 +66,8 @@ public sealed partial class SwimClient
     public Task<TriggerScheduleResponse> TriggerScheduleAsync(TriggerScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Surroundings.Hooks.OnScheduleStarted(request.Name);
+        EnqueueWarnings.CheckTransaction("a run of a schedule");
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
         return _caller.CallAsync(
             (to, call) => new Schedules.SchedulesClient(to).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);

@@ -15,7 +15,7 @@ namespace Swim.Client;
 public static class SwimHookRegistration
 {
     /// <summary>
-    /// Adds a callback that runs once for each job, flow and run-time schedule, at the call that enqueues it. It receives the services of
+    /// Adds a callback that runs for each job, flow and run-time schedule, at the call that enqueues it. It receives the services of
     /// the caller's scope, and may change the headers. If it throws, so does the call, and nothing is stored.
     /// </summary>
     public static IServiceCollection OnEnqueue(this IServiceCollection services, Action<EnqueuedJob, IServiceProvider> callback)

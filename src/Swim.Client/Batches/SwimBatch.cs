@@ -39,7 +39,7 @@ public sealed class SwimBatch
         var naming = _client.Json.ForHandlers.Options.PropertyNamingPolicy;
         if (naming != options.Json.PropertyNamingPolicy && naming == _client.Json.Chosen?.PropertyNamingPolicy)
             options = options.For(_client.Json);
-        var run = FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers);
+        var run = FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers, _client.Json.With(options.Json));
         Add(_client.Surroundings.Hooks.Apply(run, _client.Handlers));
     }
 

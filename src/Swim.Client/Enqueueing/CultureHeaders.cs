@@ -23,8 +23,14 @@ internal sealed class CultureHeaders
     private readonly ConcurrentDictionary<string, CultureInfo> _customNames = new();
     private readonly ConcurrentDictionary<string, bool> _warned = new();
 
-    /// <summary>Gets the headers that are dropped, in this order, if a job has no room for them.</summary>
-    public static IReadOnlyList<string> Optional { get; } = [UIFormats, Formats];
+    /// <summary>Returns the headers that are dropped, in this order, if a job has no room for them. Named cultures stay.</summary>
+    public static IEnumerable<string> OptionalIn(IDictionary<string, string?> headers)
+    {
+        if (headers.ContainsKey(UIFormats)) yield return UIFormats;
+        if (headers.ContainsKey(Formats)) yield return Formats;
+        if (headers.Contains(new(UICulture, ""))) yield return UICulture;
+        if (headers.Contains(new(Culture, ""))) yield return Culture;
+    }
 
     public void Write(EnqueuedJob job)
     {

@@ -31,6 +31,10 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     private IServiceProvider? ExplicitScope => EnqueueScope.Current is { } scope && scope.Hooks == this ? scope.Services : null;
 
+    private IServiceProvider? OuterScope => Attempt?.Services ?? RequestScope.Find(root!);
+
+    private string OuterScopeName => Attempt is null ? "the current web request" : "the running job";
+
     private HashSet<Type> Singletons => field ??= GuessedScope.SingletonsIn(_callbacks[0].Registrations);
 
     /// <summary>Makes this the attempt that the caller's code enqueues for, until the result is disposed.</summary>
@@ -40,6 +44,12 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         return _attempt.Value = new(attempt);
     }
 
+    /// <summary>Warns if a failure report makes a schedule run. Failures of a schedule's runs are always reported.</summary>
+    public void OnScheduleStarted(string name)
+    {
+        if (Attempt is { IsPartOfReport: true } attempt) _warnings.ReportsMayRepeat(attempt.HandlerName, name);
+    }
+
     /// <summary>Notes that the program cancels a key, directly or through the outbox.</summary>
     public void OnCancelled(string key)
     {
@@ -47,9 +57,12 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         _continuationKeys.OnCancelled(key);
     }
 
-    /// <summary>Completes the request of a job or flow. <paramref name="scope"/> is that of the caller, if it has one.</summary>
+    /// <summary>
+    /// Completes the request of a job or flow. <paramref name="scope"/> is that of the caller, if it has one. With
+    /// <paramref name="inheritsScope"/>, the surrounding job or request takes its place if nothing has been set in it.
+    /// </summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
-    public Submission Apply(Submission submission, HandlerLookup handlers, IServiceProvider? scope = null)
+    public Submission Apply(Submission submission, HandlerLookup handlers, IServiceProvider? scope = null, bool inheritsScope = false)
     {
         var request = submission.Request;
         if (_callbacks.Count == 0 && Attempt is not { Headers.Count: > 0 })
@@ -64,7 +77,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
                 Key = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : null,
                 Namespace = NameOf(request.Namespace),
             };
-            request.Headers.Add(HeadersOf(job, submission.Headers ?? HeaderRules.None, scope));
+            request.Headers.Add(HeadersOf(job, submission.Headers ?? HeaderRules.None, scope, inheritsScope));
         }
 
         // If work that descends from a report were reported too, one failure could cause an endless series of reports.
@@ -127,44 +140,68 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         if (!HeaderRules.Fit(headers!) && headers.Remove(header)) _warnings.HeaderMissing(name, header, NoRoom);
     }
 
-    private Dictionary<string, string> HeadersOf(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope)
+    private Dictionary<string, string> HeadersOf(
+        EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope, bool inheritsScope = false)
     {
         foreach (var (name, value) in Attempt?.Headers ?? HeaderRules.None) job.Headers[name] = value;
         foreach (var (name, value) in given) job.Headers[name] = value;
-        if (_callbacks.Count > 0) RunCallbacks(job, given, ExplicitScope ?? scope);
+        if (_callbacks.Count > 0) RunCallbacks(job, given, ExplicitScope ?? scope, inheritsScope && ExplicitScope is null);
         // What a call sets itself must win, or a job for another tenant would run as the caller's.
         foreach (var (name, value) in given) job.Headers[name] = value;
-        foreach (var header in CultureHeaders.Optional)
+        foreach (var header in CultureHeaders.OptionalIn(job.Headers))
         {
-            if (job.Headers.ContainsKey(header) && !HeaderRules.Fit(job.Headers) && job.Headers.Remove(header))
-                _warnings.HeaderMissing(SubjectOf(job), header, NoRoom);
+            if (!HeaderRules.Fit(job.Headers) && job.Headers.Remove(header)) _warnings.HeaderMissing(SubjectOf(job), header, NoRoom);
         }
 
         return HeaderRules.Checked(job);
     }
 
-    private void RunCallbacks(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope)
+    private void RunCallbacks(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope, bool inheritsScope)
     {
         // A factory's context, or a service that a singleton holds, has only the root, where scoped services must not be created.
         if (scope is not null && scope.GetService<IServiceProvider>() != root)
         {
-            _callbacks.ForEach(callback => callback.Invoke(job, scope));
+            if (inheritsScope && OuterScope is { } around && around != scope) ChooseScope(job, given, scope, around).ApplyTo(job);
+            else _callbacks.ForEach(callback => callback.Invoke(job, scope));
             if (Attempt is not { } outer || outer.Services == scope || ExplicitScope is not null) return;
             foreach (var header in outer.Headers.Keys.Where(name => job.Headers.Contains(new(name, null)) && !given.ContainsKey(name)))
                 _warnings.HeaderMissing(SubjectOf(job), header, "the running job has it, but its inner scope doesn't. Set it there");
             return;
         }
 
-        if ((Attempt?.Services ?? RequestScope.Find(root!)) is { } services)
-        {
-            RunInGuessedScope(job, given, services, Attempt is null ? "the current web request" : "the running job");
-            return;
-        }
+        if (OuterScope is { } services) RunInGuessedScope(job, given, services, OuterScopeName);
+        else InEmptyScope(empty => RunInGuessedScope(job, given, empty, "a new, empty scope"));
+    }
 
+    // Applications open an inner scope to switch tenants, but also just to get a second context. Only the callbacks can tell these apart.
+    private CallbackTrial ChooseScope(
+        EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider innerScope, IServiceProvider outerScope)
+    {
+        var empty = RunInEmptyScope();
+        if (empty is { ScopedService: null, Error: null }) return empty;
+        var inner = Run(innerScope);
+        var outer = Run(outerScope);
+        if (inner.Overrides(outer, empty, RunInEmptyScope())) return inner;
+        if (outer.ScopedService is { } service && inner.DifferencesFrom(outer).Except(given.Keys).Any())
+            _warnings.ScopeGuessed(SubjectOf(job), service, OuterScopeName);
+        return outer;
+
+        CallbackTrial Run(IServiceProvider services) => CallbackTrial.Run(_callbacks, job, new GuessedScope(services, Singletons));
+
+        CallbackTrial RunInEmptyScope()
+        {
+            CallbackTrial? trial = null;
+            InEmptyScope(services => trial = Run(services));
+            return trial!;
+        }
+    }
+
+    private void InEmptyScope(Action<IServiceProvider> action)
+    {
         var own = root!.CreateAsyncScope();
         try
         {
-            RunInGuessedScope(job, given, own.ServiceProvider, "a new, empty scope");
+            action(own.ServiceProvider);
         }
         finally
         {

@@ -28,6 +28,11 @@ internal sealed partial class EnqueueWarnings(ILogger log)
         if (IsFirst(nameof(CallbacksSkipped), "")) LogCallbacksSkipped(log);
     }
 
+    public void ReportsMayRepeat(string name, string schedule)
+    {
+        if (IsFirst(nameof(ReportsMayRepeat), name)) LogReportsMayRepeat(log, name, schedule);
+    }
+
     /// <summary>Warns if the caller is inside a <see cref="TransactionScope"/>.</summary>
     public void CheckTransaction(string name)
     {
@@ -64,6 +69,11 @@ internal sealed partial class EnqueueWarnings(ILogger log)
         "Sent {Name} from inside a TransactionScope. It takes effect immediately, even if the transaction rolls back. "
         + "Use the outbox (db.Enqueue, db.Cancel), or make the call after the scope is disposed")]
     private static partial void LogTransactionIgnored(ILogger log, string name);
+
+    [LoggerMessage(2099, LogLevel.Warning,
+        "{Name} set or ran the schedule '{Schedule}' while handling a failure report. Failed runs of a schedule are reported too, "
+        + "which can cause an endless loop. Enqueue a job instead")]
+    private static partial void LogReportsMayRepeat(ILogger log, string name, string schedule);
 
     private bool IsFirst(string kind, string subject) =>
         _count < SubjectsMax && !_logged.ContainsKey((kind, subject)) && _logged.TryAdd((kind, subject), true)

@@ -53,7 +53,7 @@ public static class FlowRuns
     }
 
     internal static Submission Write<TIn, TOut>(
-        Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json, HandlerLookup handlers)
+        Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json, HandlerLookup handlers, ValueJson? constants = null)
     {
         if (options.FaultInKey is { } fault) throw new ArgumentException(fault, nameof(options));
         // An output type without JSON is refused before anything runs.
@@ -61,7 +61,7 @@ public static class FlowRuns
         var warnings = new List<string>();
         var request = new V1.SubmitWorkflowRequest
         {
-            Document = flow.ToDocument(options.For(handlers) with { OnWarning = warnings.Add }),
+            Document = FlowConstants.Compile(flow, options.For(handlers) with { OnWarning = warnings.Add }, constants ?? json),
             Format = "json",
             InputJson = json.Write(input, typeof(TIn)),
             Namespace = options.Namespace,

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Specialized;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -39,19 +40,26 @@ internal static class LostData
         }
     }
 
-    /// <summary>Returns options that throw <see cref="ArgumentException"/> for such a value, unless no reader would use it.</summary>
+    /// <summary>
+    /// Returns options that throw <see cref="ArgumentException"/> for a value that would arrive empty. They accept one that is only a part
+    /// of a larger object, such as an entity, because the handler may never read it.
+    /// </summary>
     public static JsonSerializerOptions Rejecting(JsonSerializerOptions options) => new(options)
     {
         TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(contract =>
         {
-            Watch(contract, options, static loss => throw new ArgumentException(loss));
+            if (contract.Properties.Count == 0) Watch(contract, options, static loss => throw new ArgumentException(loss));
             if (contract.Kind != JsonTypeInfoKind.Object) return;
             var restored = new ReadOnlyMembers(options.GetTypeInfo(contract.Type)).Places;
+            var isAnonymous = contract.Type.IsDefined(typeof(CompilerGeneratedAttribute));
+            var hasOtherData = !isAnonymous && contract.Properties.Count(IsReadBack) > 1;
             foreach (var property in contract.Properties)
             {
-                if (property is { Set: null, AssociatedParameter: null } && !restored.ContainsKey(property.Name))
-                    property.ShouldSerialize = static (_, _) => false;
+                if (hasOtherData || !IsReadBack(property)) property.ShouldSerialize = static (_, _) => false;
             }
+
+            bool IsReadBack(JsonPropertyInfo property) =>
+                property is not { Set: null, AssociatedParameter: null } || restored.ContainsKey(property.Name);
         }),
     };
 
@@ -87,11 +95,14 @@ internal static class LostData
     private static bool IsData(MemberInfo member) =>
         member is FieldInfo { FieldType: var type } && (type.IsValueType || type.IsAssignableTo(typeof(IEnumerable)));
 
-    // Constructors and setters may compute a field again, so only a round trip shows whether it is lost.
     private static FieldInfo? FindLost(JsonTypeInfo plain, List<FieldInfo> fields, object value)
     {
         try
         {
+            // Writing properties an extra time would use up a sequence that can be read only once.
+            if (plain.Properties.Count > 0)
+                return fields.Find(field => !AreEqual(field.GetValue(value), Array.CreateInstance(field.FieldType, 1).GetValue(0)));
+            // The constructor may compute a field again, so only a round trip shows whether it is lost.
             var copy = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, plain), plain);
             return fields.Find(field => !AreEqual(field.GetValue(value), field.GetValue(copy)));
         }

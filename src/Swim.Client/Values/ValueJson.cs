@@ -64,7 +64,7 @@ internal sealed class ValueJson
     {
         _hasLostData = false;
         var written = JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type));
-        // The second pass skips computed properties, whose data is never read back.
+        // The second pass skips the members that the handler may never read.
         if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, Rejecting);
         return TextOf(written);
     }

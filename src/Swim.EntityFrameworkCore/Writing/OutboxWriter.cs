@@ -115,8 +115,10 @@ internal sealed record OutboxWriter
         else if (_told.TryAdd(context.Name, true)) OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedRows.Advice(context));
     }
 
-    private static IServiceProvider? ServicesOf(DbContext db) =>
-        ContextScopes.Find(db) ?? db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+    private static IServiceProvider? ServicesOf(DbContext db) => ContextScopes.Find(db) ?? ServicesInOptionsOf(db);
+
+    private static IServiceProvider? ServicesInOptionsOf(DbContext db) =>
+        db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
 
     private GeneratedValues GeneratedValuesOf(DbContext db) =>
         new(db, Warn) { IsStrict = _setups.Exists(setup => setup.Options.RejectsUnsavedMembers && setup.Context.IsInstanceOfType(db)) };
@@ -135,7 +137,9 @@ internal sealed record OutboxWriter
             foreach (var (value, contract) in written.All) generated.CheckWritten(value, contract);
         }
 
-        if (!CancelRows.IsCancel(submission.Request)) Surroundings.Hooks.Apply(submission, Handlers, ServicesOf(db));
+        var scope = ServicesOf(db);
+        if (!CancelRows.IsCancel(submission.Request))
+            Surroundings.Hooks.Apply(submission, Handlers, scope, inheritsScope: scope != ServicesInOptionsOf(db));
         var pending = PendingRows.Of(db, this);
         // These look at all that the context tracks. For each call of a long loop, that would take quadratic time.
         if (pending.IsWorthSearching(submission.Name!))

@@ -85,6 +85,26 @@ public sealed class FailureReportTests
         Assert.Equal(limits.Length, cluster.Services.GetRequiredService<Reports>().Count);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_report_that_sets_or_triggers_a_schedule_gets_a_warning(bool triggers)
+    {
+        using var log = new KeptLines();
+        await using var cluster = Clusters.Mailing(out _, swim => swim.OnFailedForGood<Pager>((p, f) => p.One(f))
+            .Use((task, next) => task.IsFailureReport ? StartAsync(task.Services.GetRequiredService<SwimClient>(), triggers) : next())
+            .Services.AddSingleton<ILoggerProvider>(log));
+        await StartAsync(cluster.Client, isTrigger: false);
+        Assert.DoesNotContain(log.All, static line => line.Event == 2099);
+
+        await cluster.Client.EnqueueAsync<Mailer>(m => m.Once());
+        await cluster.SettleAsync();
+
+        Assert.Equal("repair", Assert.Single(log.All, static line => line.Event == 2099)["Schedule"]);
+
+        static Task StartAsync(SwimClient client, bool isTrigger) => isTrigger
+            ? client.TriggerScheduleAsync(new() { Name = "repair" })
+            : client.SetScheduleAsync<Mailer>("repair", SwimCron.Never, m => m.Send(7));
+    }
+
     private static async Task<HealthReportEntry> HealthAsync(SwimTestCluster cluster) =>
         (await cluster.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["swim-failure-reports"];
 

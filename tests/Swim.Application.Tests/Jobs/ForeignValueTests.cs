@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Collections.Specialized;
 using System.Text;
 using System.Xml;
 using Microsoft.Extensions.Logging;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
+using Swim.Client.Workflows.Replay;
 using Swim.Cluster.Tests;
 
 namespace Swim.Application.Tests.Jobs;
@@ -52,7 +54,7 @@ public sealed class ForeignValueTests : IDisposable
         object[] values =
         [
             new JProperty("a", 1), JValue.CreateUndefined(), new NameValueCollection { ["a"] = "b" }, new XmlDocument().CreateElement("a"),
-            new OpaqueId(7), new { Ids = new OpaqueId?[] { new OpaqueId(7) } }, new Account { Balance = 5 },
+            new OpaqueId(7), new { Ids = new OpaqueId?[] { new OpaqueId(7) } }, new Ship(new OpaqueId(7)),
         ];
 
         foreach (var value in values) await Assert.ThrowsAsync<ArgumentException>(() => Client.EnqueueAsync<Echo>(_ => Echo.Any(value)));
@@ -60,9 +62,52 @@ public sealed class ForeignValueTests : IDisposable
     }
 
     [Fact]
+    public async Task An_object_that_loses_only_some_members_gets_a_warning()
+    {
+        object[] values = [new Customer(new OpaqueId(7), "Ada"), new Account { Balance = 5 }];
+
+        foreach (var value in values) await (await Client.EnqueueAsync((Echo _) => Echo.Any(value))).ResultAsync();
+
+        Assert.Equal(2, _log.All.Count(static line => line.Event == 2004 && line.Text.Contains("would lose")));
+    }
+
+    [Fact]
+    public void Checking_an_object_does_not_use_up_its_sequences()
+    {
+        using var entries = new BlockingCollection<int> { 1, 2 };
+        entries.CompleteAdding();
+
+        Assert.Contains("[1,2]", Client.WriteJson(new Account { Entries = entries.GetConsumingEnumerable() }));
+    }
+
+    [Fact]
+    public async Task Constants_in_a_flow_are_checked_like_its_input()
+    {
+        await Assert.ThrowsAsync<ArgumentException>(() => Client.StartAsync(Passing(new NameValueCollection { ["a"] = "b" }), 1));
+        Assert.Throws<ArgumentException>(() => Client.NewBatch().Enqueue(Passing(new NameValueCollection { ["a"] = "b" }), 1));
+
+        await Client.RunAsync(Passing(new Customer(new OpaqueId(7), "Ada")), 1);
+        Assert.Contains(_log.All, static line => line.Event == 2004 && line.Text.Contains("OpaqueId would lose"));
+
+        static Flow<int, object> Passing(object value) => Flow.Step((Echo _, int input) => Echo.Any(value));
+    }
+
+    [Fact]
+    public void A_replay_accepts_arguments_that_were_stored_without_their_data()
+    {
+        var order = JObject.Parse("""{"id":7,"note":null,"address":{"city":"Oslo"},"lines":[1,{"count":2}]}""");
+        var arguments = new { order, token = (JToken)order, text = new StringBuilder("note") };
+        var made = JsonMatch.Parse(Client.WriteJson(arguments));
+
+        Assert.Null(JsonMatch.Difference(made, System.Text.Json.JsonSerializer.SerializeToElement(arguments)));
+        Assert.Equal(".order.id", JsonMatch.Difference(made, JsonMatch.Parse("""{"order":{"id":[7]}}""")));
+        Assert.Equal(".order.lines", JsonMatch.Difference(made, JsonMatch.Parse("""{"order":{"lines":[]}}""")));
+    }
+
+    [Fact]
     public async Task Values_that_lose_nothing_still_work()
     {
-        object[] values = [new object(), default(OpaqueId), new NameValueCollection(), new Account { Number = 7 }];
+        object[] values = [new object(), new Marker(), default(OpaqueId), new NameValueCollection(), new Account { Number = 7 }];
 
         foreach (var value in values) await (await Client.EnqueueAsync((Echo _) => Echo.Any(value))).ResultAsync();
 
@@ -82,12 +127,20 @@ public sealed class ForeignValueTests : IDisposable
         public override string ToString() => $"{value}";
     }
 
+    public sealed record Marker;
+
+    public sealed record Ship(OpaqueId Id);
+
+    public sealed record Customer(OpaqueId Id, string Name);
+
     public sealed record Parcel(JObject Order, JArray Items, JValue Value, JRaw Raw, StringBuilder Note);
 
     public sealed class Account
     {
         [JsonIgnore]
         public int Number { get; set; }
+
+        public IEnumerable<int> Entries { get; set; } = [];
 
         public OpaqueId Id => new(Number);
 

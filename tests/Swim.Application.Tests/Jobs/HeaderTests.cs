@@ -153,6 +153,18 @@ public sealed class HeaderTests
         Assert.Equal(["de-DE", "de-DE"], seen.Lines);
     }
 
+    [Fact]
+    public async Task The_invariant_culture_gives_way_to_the_headers_of_the_application()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.PropagateCulture());
+        var headers = Enumerable.Range(0, 64).ToDictionary(static number => $"h{number}", static _ => "x");
+
+        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(7), new() { Headers = headers });
+        await cluster.SettleAsync();
+
+        Assert.Single(journal.Lines);
+    }
+
     public sealed class Starter(SwimClient swim)
     {
         [SwimTask("shop:baggage")]

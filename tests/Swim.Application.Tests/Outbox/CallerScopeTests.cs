@@ -45,9 +45,11 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
     }
 
     [Theory, InlineData("jobs"), InlineData("client"), InlineData("batch"), InlineData("flow"), InlineData("document")]
+    [InlineData("trigger")]
     public async Task A_direct_call_in_a_transaction_scope_gets_one_warning(string way)
     {
         await using var cluster = Clusters.Mailing(out _, swim => swim.Services.AddSingleton<ILoggerProvider>(_log));
+        await cluster.Client.SetScheduleAsync<Mailer>("manual", SwimCron.Never, m => m.Send(7));
         await cluster.SettleAsync();
         using var transaction = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
         using (new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled))
@@ -59,6 +61,38 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
         transaction.Complete();
         await EnqueueAsync(way, cluster.Services);
         Assert.Single(_log.All, static line => line.Event == 2093);
+    }
+
+    [Theory]
+    [InlineData("pool", null, "admin"), InlineData("pool", "0", "admin"), InlineData("pool", "throw", "admin")]
+    [InlineData("lambda", null, "admin"), InlineData("scoped", null, "nobody")]
+    public async Task An_inner_scope_without_a_tenant_inherits_it_unless_the_options_are_scoped(
+        string registration, string? ifUnset, string expected)
+    {
+        _connection = await databases.NewAsync(Databases.Sqlite);
+        await using var cluster = Clusters.Mailing(out var journal, swim => Register(
+            swim.AddTenants().OnEnqueue(Complete).AddTasks<Runner>().Services.AddSingleton<ILoggerProvider>(_log)
+                .AddSingleton<Func<IServiceProvider, Task>>(EnqueueWithoutSouthAsync),
+            registration));
+        await using var scope = cluster.Services.ScopeOf("admin");
+
+        await scope.ServiceProvider.GetRequiredService<ISwimJobs>().EnqueueAsync<Runner>(r => r.RunAsync(false));
+        await cluster.SettleAsync();
+
+        Assert.Equal([$"mail:send for {expected}", "mail:send for north"], journal.Attempts().Skip(1).Order());
+        Assert.Single(_log.All, static line => line.Event is 2090 or 2091);
+
+        void Complete(EnqueuedJob job, IServiceProvider services)
+        {
+            job.Headers["call"] = Guid.NewGuid().ToString();
+            job.Headers["tenant"] ??= ifUnset == "throw" ? throw new InvalidOperationException("No tenant.") : ifUnset;
+        }
+
+        Task EnqueueWithoutSouthAsync(IServiceProvider services)
+        {
+            if (services.GetRequiredService<Tenant>() is { Id: "south" } tenant) tenant.Id = null;
+            return EnqueueAsync("context", services);
+        }
     }
 
     [Fact]
@@ -111,6 +145,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
             "flow" => client.StartAsync(Flow.Step((Mailer m, int order) => m.Send(order, "en", default)), 7),
             "method" => client.EnqueueAsync<Sending>(s => s.RunAsync()),
             "document" => client.StartAsync("""tasks: [{ id: a, tool: "mail:send", arguments: { orderId: 7 } }]"""),
+            "trigger" => client.TriggerScheduleAsync(new() { Name = "manual" }),
             "context" => SaveAsync(services.GetRequiredService<ShopDb>()),
             _ => SaveAsync(own),
         };

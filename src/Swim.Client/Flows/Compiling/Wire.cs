@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Swim.Client.Values;
 
 namespace Swim.Client.Flows.Compiling;
 
@@ -16,7 +15,7 @@ internal abstract record Wire
 
     /// <summary>A node that the serializer makes would take keys that differ in case for the same, so the text is parsed.</summary>
     public static Wire Of(object? constant, Type type, JsonSerializerOptions json) =>
-        Of(JsonNode.Parse(ValueJson.TextOf(JsonSerializer.SerializeToUtf8Bytes(constant, json.GetTypeInfo(type)), json)));
+        Of(JsonNode.Parse(FlowConstants.Write(constant, type, json)));
 
     /// <summary>As it stands in a document.</summary>
     public abstract JsonNode? Write();

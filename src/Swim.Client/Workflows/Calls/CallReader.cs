@@ -63,7 +63,7 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         {
             var options = new FlowOptions { Name = name, Json = json.Options, Priority = step.Priority, Timeout = step.Timeout };
             var document = "";
-            outside(() => document = flow.ToDocument(options.For(handlers.Lookup)));
+            outside(() => document = FlowConstants.Compile(flow, options.For(handlers.Lookup), json));
             return document;
         }
     }

@@ -35,8 +35,16 @@ internal static class JsonMatch
     {
         (JsonValueKind.Object, JsonValueKind.Object) => OfObjects(made, stored),
         (JsonValueKind.Array, JsonValueKind.Array) => made.GetArrayLength() == stored.GetArrayLength() ? OfArrays(made, stored) : "",
-        _ => JsonElement.DeepEquals(made, stored) ? null : "",
+        _ => JsonElement.DeepEquals(made, stored) || WasStoredWithoutData(made, stored) ? null : "",
     };
+
+    // Journals from before 0.6 have a Newtonsoft.Json token as nested empty arrays, and a StringBuilder as its length and capacities.
+    private static bool WasStoredWithoutData(JsonElement made, JsonElement stored) => HasOnlyArrays(stored)
+        || (made.ValueKind == JsonValueKind.String && stored.ValueKind == JsonValueKind.Object && stored.GetPropertyCount() <= 3
+            && stored.EnumerateObject().Any(static member => member.Name.Equals("Capacity", StringComparison.OrdinalIgnoreCase)));
+
+    private static bool HasOnlyArrays(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Array && value.EnumerateArray().All(HasOnlyArrays);
 
     private static IEnumerable<JsonProperty> MembersOf(JsonElement value) =>
         value.EnumerateObject().Where(static member => !member.NameEquals(StepDocument.Extra));
