@@ -454,12 +454,12 @@ internal sealed class StateLoop : IDisposable
         // Before anybody is told of a change of it.
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         _isClusterPaused = _replica.IsClusterPaused;
+        _pools = _replica.Pools;
         while (_kernel.TryTake(out var output)) Carry(output!);
         _isClockOff = _replica.ClockOffByMs != 0;
         _areStampsRefused = _replica.AreStampsRefused;
         _whyUnsettled = _replica.WhyUnsettled;
         _awaitsPartner = _replica.AwaitsPartner;
-        _pools = _replica.Pools;
         _revoked = _replica.RevokedTokens;
         // Whatever input it was that changed it: the window ends with a timer.
         if (_replica.RingFingerprint != _ring) _metrics.Membership.RingChanged();

@@ -101,9 +101,9 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
         if (offer.Pool.Equals(_offered) && !_isWithdrawn) return;
         (_offered, _isWithdrawn) = (offer.Pool, false);
         _workers.ForEach(static worker => worker.State.Drain());
-        if (offer.Pool.Tasks.Count > 0) _workers.Add(new McpWorker(parts, offer.Pool, run, why => log.Unavailable(server.Name, why)));
         metrics.Tools(server.Name, offer.Pool.Tasks.Count);
         log.Offers(server.Name, offer.Pool.Tasks.Count);
+        if (offer.Pool.Tasks.Count > 0) _workers.Add(new McpWorker(parts, offer.Pool, run, why => log.Unavailable(server.Name, why)));
     }
 
     private async Task RemoveAsync(Predicate<McpWorker> isDue)
