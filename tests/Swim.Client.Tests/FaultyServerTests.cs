@@ -128,6 +128,7 @@ public sealed class FaultyServerTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_answer_that_comes_too_late_costs_no_second_workflow()
     {
         await using var late = await FakeNode.StartAsync();
@@ -136,7 +137,7 @@ public sealed class FaultyServerTests
         (late.Answers.Gate, late.Answers.HeedsCallers) = (gate.Task, false);
         // The late one did store it: the key is known when the next is asked.
         node.Answers.Submit = _ => new SubmitWorkflowResponse { WorkflowId = FakeNode.WorkflowId, Existing = true };
-        using var client = new SwimClient(node.Options(late.Address) with { ServerTimeout = Short });
+        using var client = new SwimClient(node.Options(late.Address) with { ServerTimeout = TimeSpan.FromSeconds(5) });
         var submitted = await client.SubmitAsync(new SubmitWorkflowRequest { Document = "x" });
         gate.SetResult();
         Assert.Equal((FakeNode.WorkflowId, false), (submitted.WorkflowId, submitted.Existing));

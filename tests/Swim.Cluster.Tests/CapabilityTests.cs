@@ -19,7 +19,7 @@ public sealed class CapabilityTests
         Format = "json",
         Document = """
             {"name":"later","tasks":[
-              {"id":"wait","tool":"builtin:delay","arguments":{"ms":1500}},
+              {"id":"wait","tool":"builtin:delay","arguments":{"ms":5000}},
               {"id":"program","tool":"shell:exec","arguments":{"argv":["echo","done"]},"depends_on":["wait"]}],
              "output":"$OUTPUT[program].stdout"}
             """,

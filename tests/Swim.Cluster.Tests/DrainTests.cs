@@ -40,7 +40,7 @@ public sealed class DrainTests
     {
         await using var cluster = await TestCluster.StartAsync(1, static (_, options) => options with { Slots = 2 });
         using var client = cluster.Client(0);
-        var id = (await client.SubmitAsync(Delays(4, 1_500))).WorkflowId;
+        var id = (await client.SubmitAsync(Delays(4, 5_000))).WorkflowId;
         await TestCluster.UntilAsync("two tasks run", async () => (await client.StatusAsync()).SlotsBusy == 2);
         var drained = await client.DrainAsync(new DrainRequest { WaitMs = 30_000 });
         Assert.Equal((true, 0), (drained.Draining, drained.TasksRunning));

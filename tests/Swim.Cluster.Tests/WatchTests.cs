@@ -29,7 +29,9 @@ public sealed class WatchTests
     {
         await using var cluster = await TestCluster.StartAsync(nodes);
         using var submitter = cluster.Client(0);
-        var id = (await submitter.SubmitAsync(Chain)).WorkflowId;
+        // A watch merges changes, so task b must run long enough for a delayed follower to see it.
+        var document = Chain.Document.Replace("ms: 400, value: 2", "ms: 5000, value: 2", StringComparison.Ordinal);
+        var id = (await submitter.SubmitAsync(new SubmitWorkflowRequest { Document = document })).WorkflowId;
         for (var node = 0; node < nodes; node++)
         {
             using var client = cluster.Client(node);

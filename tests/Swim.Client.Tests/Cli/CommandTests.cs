@@ -194,14 +194,14 @@ public sealed class CommandTests : IAsyncLifetime
         }
     }
 
-    // On a busy machine a short time runs out before the submission is answered; then a longer one is given.
+    // On a busy machine a short time runs out before the submission or the lookup of @latest is answered; then a longer one is given.
     private static async Task<CliRun> RunOutOfTimeAsync(string[] args)
     {
         CliRun? run = null;
         foreach (var time in new[] { "400ms", "4s", "40s" })
         {
             run = await CliRun.OfAsync("x", [.. args, "--timeout", time]);
-            if (!run.Error.Contains("unknown whether", StringComparison.Ordinal)) break;
+            if (run.Error.Contains("The workflow continues", StringComparison.Ordinal)) break;
         }
 
         return run!;

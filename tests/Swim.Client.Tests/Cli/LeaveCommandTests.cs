@@ -43,11 +43,13 @@ public sealed class LeaveCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task When_the_time_is_up_it_says_what_is_left_and_for_whom()
     {
         _leavesAfter = int.MaxValue;
-        var run = await CliRun.OfAsync(["leave", "-s", Server, "--timeout", "1s"]);
+        // Only the first request is answered, and its response must arrive within the timeout.
+        _node.Answers.Before = _ => _node.Answers.Gate = _asked.Count == 0 ? Task.CompletedTask : new TaskCompletionSource().Task;
+        var run = await CliRun.OfAsync(["leave", "-s", Server, "--timeout", "5s"]);
         Assert.Equal((4, ""), (run.ExitCode, run.Out));
         Assert.Contains("1 tasks are running, 12 buckets remain: 7 for beta", run.Error, StringComparison.Ordinal);
         Assert.Contains("DEAD", run.Error, StringComparison.Ordinal);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Google.Protobuf;
@@ -16,6 +17,8 @@ internal sealed class FakeNode : IAsyncDisposable
 {
     public const string WorkflowId = "0123456789abcdef0123456789abcdef";
     public const string NodeId = "00000000000000aa";
+
+    private static readonly ConcurrentBag<Socket> ReservedPorts = [];
 
     private readonly WebApplication _app;
 
@@ -40,10 +43,11 @@ internal sealed class FakeNode : IAsyncDisposable
         return new FakeNode(app, answers);
     }
 
-    /// <summary>A loopback address at which nothing answers: its port was free a moment ago.</summary>
+    /// <summary>A loopback address at which nothing answers. Its port stays bound, so no other test can listen on it.</summary>
     public static ServerAddress NobodyAt()
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        ReservedPorts.Add(socket);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         return new ServerAddress("127.0.0.1", ((IPEndPoint)socket.LocalEndPoint!).Port);
     }

@@ -29,7 +29,7 @@ public sealed class LiveNode : IAsyncLifetime
         Http = new HttpClient(handler) { BaseAddress = new Uri($"http://127.0.0.1:{Host.HttpPort}"), Timeout = TimeSpan.FromSeconds(60) };
         Grpc = new SwimClient(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", Host.GrpcPort)] });
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (!Host.IsReady) await Task.Delay(20, patience.Token);
+        while (Host.PlansAmong == 0) await Task.Delay(20, patience.Token);
     }
 
     public async Task DisposeAsync()

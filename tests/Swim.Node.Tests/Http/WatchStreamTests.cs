@@ -12,7 +12,7 @@ public sealed class WatchStreamTests(LiveNode node) : IClassFixture<LiveNode>
     [Trait("Speed", "Long")]
     public async Task Events_tell_a_snapshot_then_deltas_and_end_with_the_workflow()
     {
-        var id = await node.SubmitAsync(LiveNode.Document("watched", 3, 2_000));
+        var id = await node.SubmitAsync(LiveNode.Document("watched", 3, 5_000));
         using var answer = await WatchAsync(id);
         Assert.Equal(("text/event-stream", "no-store"), (answer.Content.Headers.ContentType!.MediaType, answer.Headers.CacheControl!.ToString()));
         var events = await EventsAsync(answer);
@@ -27,7 +27,7 @@ public sealed class WatchStreamTests(LiveNode node) : IClassFixture<LiveNode>
     [Trait("Speed", "Long")]
     public async Task A_follower_that_comes_back_with_its_last_event_id_is_told_what_it_missed_and_after_the_end_nothing()
     {
-        var id = await node.SubmitAsync(LiveNode.Document("resumed", 4, 2_000));
+        var id = await node.SubmitAsync(LiveNode.Document("resumed", 4, 5_000));
         string first;
         using (var answer = await WatchAsync(id))
         using (var reader = new StreamReader(await answer.Content.ReadAsStreamAsync()))

@@ -119,6 +119,8 @@ public sealed class WorkflowRoutesTests(LiveNode node) : IClassFixture<LiveNode>
     [Fact]
     public async Task A_document_is_judged_without_being_stored()
     {
+        // Workflows that earlier tests left running would still add cells.
+        foreach (var earlier in (await node.Grpc.ListAsync(new())).Workflows) await node.Grpc.WaitAsync(earlier.WorkflowId);
         var before = (string)(await node.GetAsync("/v1/cluster/status"))["cells"]!;
         using var good = await node.PostAsync("/v1/validate", LiveNode.Document("good", 1));
         var judged = await LiveNode.JsonAsync(good);

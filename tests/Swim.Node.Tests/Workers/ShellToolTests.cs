@@ -122,9 +122,10 @@ public sealed class ShellToolTests
         using var cancel = new CancellationTokenSource();
         var pids = Path.Combine(directory.Path, "pids");
         var tail = OutputTail.Empty;
+        var outputRead = new TaskCompletionSource();
         var running = ShellTool.RunAsync(Arguments("sh", "-c", "echo begun; " + script.Replace("PIDS", pids, StringComparison.Ordinal)),
-            SecretMask.None, written => tail = written, null, cancel.Token);
-        await UntilAsync(() => File.Exists(pids) && File.ReadAllText(pids).EndsWith('\n'));
+            SecretMask.None, written => tail = written, (_, _) => outputRead.TrySetResult(), cancel.Token);
+        await UntilAsync(() => outputRead.Task.IsCompleted && File.Exists(pids) && File.ReadAllText(pids).EndsWith('\n'));
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
         var pid = (await File.ReadAllTextAsync(pids)).Trim();
