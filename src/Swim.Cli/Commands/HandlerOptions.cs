@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
@@ -28,6 +29,12 @@ internal sealed class HandlerOptions
             foreach (var (name, value) in JsonPairs.Read(given) ?? [PairOf(given)]) headers[name] = value;
         }
 
+        foreach (var name in headers.Keys.Where(static name => name.Contains('{', StringComparison.Ordinal)))
+        {
+            parsed.InvocationConfiguration.Error.WriteLine(Printable.Line(
+                $"swim: warning: A header is named '{name}'. If you meant JSON, it must be a valid object whose values are all strings."));
+        }
+
         return headers;
     }
 
@@ -35,5 +42,5 @@ internal sealed class HandlerOptions
     private static (string Name, string Value) PairOf(string given) =>
         given.Split('=', 2) is [var name, var value] && name.Trim().Length > 0 && !name.Contains(": ", StringComparison.Ordinal)
             ? (name.Trim(), value)
-            : throw new BadInputException($"--header '{given}' needs NAME=VALUE, such as tenant=acme.");
+            : throw new BadInputException($"--header '{given}' needs NAME=VALUE, such as tenant=acme, or a valid JSON object of strings.");
 }

@@ -163,14 +163,22 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         {
             if (inheritsScope && OuterScope is { } around && around != scope) ChooseScope(job, given, scope, around).ApplyTo(job);
             else _callbacks.ForEach(callback => callback.Invoke(job, scope));
-            if (Attempt is not { } outer || outer.Services == scope || ExplicitScope is not null) return;
-            foreach (var header in outer.Headers.Keys.Where(name => job.Headers.Contains(new(name, null)) && !given.ContainsKey(name)))
-                _warnings.HeaderMissing(SubjectOf(job), header, "the running job has it, but its inner scope doesn't. Set it there");
+            if (ExplicitScope is null) WarnOfEmptyHeaders(job, given, scope);
             return;
         }
 
         if (OuterScope is { } services) RunInGuessedScope(job, given, services, OuterScopeName);
         else InEmptyScope(empty => RunInGuessedScope(job, given, empty, "a new, empty scope"));
+    }
+
+    private void WarnOfEmptyHeaders(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider scope)
+    {
+        foreach (var (header, value) in job.Headers)
+        {
+            if (value is not null || given.ContainsKey(header) || OuterScope is not { } outer || outer == scope) continue;
+            if (Attempt?.Headers.ContainsKey(header) != false)
+                _warnings.HeaderMissing(SubjectOf(job), header, $"an inner scope doesn't inherit it from {OuterScopeName}. Set it there");
+        }
     }
 
     // Applications open an inner scope to switch tenants, but also just to get a second context. Only the callbacks can tell these apart.
@@ -183,7 +191,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         var outer = Run(outerScope);
         if (inner.Overrides(outer, empty, RunInEmptyScope())) return inner;
         if (outer.ScopedService is { } service && inner.DifferencesFrom(outer).Except(given.Keys).Any())
-            _warnings.ScopeGuessed(SubjectOf(job), service, OuterScopeName);
+            _warnings.ScopeGuessed(SubjectOf(job), service, $"{OuterScopeName}, because the context's own scope looks empty");
         return outer;
 
         CallbackTrial Run(IServiceProvider services) => CallbackTrial.Run(_callbacks, job, new GuessedScope(services, Singletons));

@@ -15,7 +15,7 @@ internal sealed partial class EnqueueWarnings(ILogger log)
 
     public void ScopeGuessed(string name, Type service, string source)
     {
-        if (IsFirst(nameof(ScopeGuessed), name)) LogScopeGuessed(log, name, service.Name, source);
+        if (IsFirst(source, name)) LogScopeGuessed(log, name, service.Name, source);
     }
 
     public void HeaderMissing(string name, string header, string reason)

@@ -77,7 +77,8 @@ internal static class LostData
         var members = TypeAndBases(contract.Type).SelectMany(static type => type.GetMembers(Declared))
             .Where(static member => member is FieldInfo or PropertyInfo).ToList();
         var isEmpty = contract.Properties.Count == 0;
-        var data = members.FindAll(member => !IsPublic(member) && (IsOptedIn(member) || (isEmpty && IsData(member))));
+        var data = members.FindAll(
+            member => !IsPublic(member) && (IsOptedIn(member) || (isEmpty ? IsData(member) : IsInternalState(member))));
         if (data.Count == 0) return [];
         var covered = contract.Properties.Select(static property => property.AttributeProvider as MemberInfo)
             .Concat(members.Where(static member => IsPublic(member) || member.IsDefined(typeof(JsonIgnoreAttribute))))
@@ -91,6 +92,9 @@ internal static class LostData
     private static bool IsOptedIn(MemberInfo member) => HasAttribute(
         member, "Newtonsoft.Json.JsonPropertyAttribute", "Newtonsoft.Json.JsonExtensionDataAttribute",
         "System.Runtime.Serialization.DataMemberAttribute");
+
+    private static bool IsInternalState(MemberInfo member) => member is PropertyInfo { SetMethod.IsAssembly: true }
+        && member.DeclaringType!.Namespace?.Split('.')[0] is not ("System" or "Microsoft");
 
     private static bool IsData(MemberInfo member) =>
         member is FieldInfo { FieldType: var type } && (type.IsValueType || type.IsAssignableTo(typeof(IEnumerable)));

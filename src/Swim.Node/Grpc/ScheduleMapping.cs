@@ -73,6 +73,8 @@ internal static class ScheduleMapping
 
     private static string CronOf(string given, NamedZone zone, long nowMs)
     {
+        // Values from configuration files often keep their quotes or a byte order mark. Neither can be part of an expression.
+        given = given.TrimStart('\uFEFF').Replace('"', ' ').Replace('\'', ' ');
         var (dialect, cron) = ScheduleSyntax.Split(string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");

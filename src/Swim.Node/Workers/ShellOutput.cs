@@ -11,6 +11,8 @@ namespace Swim.Node.Workers;
 /// <summary>Collects what a program writes, up to a bound over both streams together.</summary>
 internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask, Action<string, string>? onLines) : IDisposable
 {
+    private const int GraceSlices = 10;
+
     private readonly MemoryStream _output = new();
     private readonly MemoryStream _error = new();
     private readonly CancellationTokenSource _enough = new();
@@ -51,7 +53,10 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         try
         {
             await process.WaitForExitAsync(stop.Token).ConfigureAwait(false);
-            stop.CancelAfter(grace);
+            // One long timer could expire while the readers get no CPU time, which would cut the output short.
+            for (var slice = 0; slice < GraceSlices && !reading.IsCompleted; slice++)
+                await reading.WaitAsync(grace / GraceSlices, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await stop.CancelAsync().ConfigureAwait(false);
             await reading.ConfigureAwait(false);
         }
         catch (OperationCanceledException)

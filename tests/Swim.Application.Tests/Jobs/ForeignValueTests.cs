@@ -64,11 +64,11 @@ public sealed class ForeignValueTests : IDisposable
     [Fact]
     public async Task An_object_that_loses_only_some_members_gets_a_warning()
     {
-        object[] values = [new Customer(new OpaqueId(7), "Ada"), new Account { Balance = 5 }];
+        object[] values = [new Customer(new OpaqueId(7), "Ada"), new Account { Balance = 5 }, new Line(1) { Count = 2 }];
 
         foreach (var value in values) await (await Client.EnqueueAsync((Echo _) => Echo.Any(value))).ResultAsync();
 
-        Assert.Equal(2, _log.All.Count(static line => line.Event == 2004 && line.Text.Contains("would lose")));
+        Assert.Equal(3, _log.All.Count(static line => line.Event == 2004 && line.Text.Contains("would lose")));
     }
 
     [Fact]
@@ -125,6 +125,11 @@ public sealed class ForeignValueTests : IDisposable
     public readonly struct OpaqueId(int value)
     {
         public override string ToString() => $"{value}";
+    }
+
+    public sealed record Line(int Product)
+    {
+        internal int Count { get; init; }
     }
 
     public sealed record Marker;

@@ -40,7 +40,7 @@ public sealed partial class NodeFixture : IAsyncLifetime
             options with { LogLevel = LogLevel.Error, HttpNamespace = "path:/teams", LogSegmentBytes = 1 << 20 });
         Client = new SwimClient(new() { Servers = [new("127.0.0.1", _host.GrpcPort)] });
         Http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new($"http://127.0.0.1:{_host.HttpPort}") };
-        await TestWait.UntilAsync(() => _host.IsReady);
+        await TestWait.UntilAsync(() => _host.PlansAmong > 0);
     }
 
     public async Task DisposeAsync()

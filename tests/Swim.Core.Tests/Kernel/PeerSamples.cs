@@ -39,6 +39,7 @@ internal static class PeerSamples
     public static IEnumerable<PeerMessage> OfLevelFive() =>
     [
         new Forward(1, new RetryCommand("default", Workflow) { IsBulk = true }),
+        new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { ReplacedTerms = new JobTerms() }),
         new Forward(1, new SubmitCommand(Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K)
         {
             Terms = new JobTerms { Policy = KeyPolicy.Replace, Call = new CallId(9, 1), ChainStart = new CallId(7, 1) },

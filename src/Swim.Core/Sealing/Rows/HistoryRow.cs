@@ -3,6 +3,7 @@ using Swim.Core.Api;
 using Swim.Core.Api.Wire;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
@@ -50,14 +51,19 @@ internal readonly record struct HistoryRow(
 
     public static HistoryRow Of(Cell tombstone, int pack) => new(
         new RunKind("", "", default, false), new ListPlace(tombstone.Timestamp, tombstone.Key.Workflow), pack,
-        tombstone.Timestamp.PhysicalMs, Math.Max(tombstone.Timestamp.PhysicalMs, CellPayloads.Tombstone(tombstone).Created.PhysicalMs),
-        NoRetention, default);
+        tombstone.Timestamp.PhysicalMs, GraceStartOf(tombstone).PhysicalMs, NoRetention, default);
 
     public RowDetails ReadDetails()
     {
         var reader = new MessagePackReader(Details);
         return RowDetails.Read(ref reader);
     }
+
+    // The record of a key has a creation time in the future.
+    private static HlcTimestamp GraceStartOf(Cell tombstone) =>
+        CancelMark.IsIn(tombstone) && CellPayloads.Tombstone(tombstone).Created is var created && created > tombstone.Timestamp
+            ? created
+            : tombstone.Timestamp;
 }
 
 /// <summary>The part of a row that is read only where the rest fits a search.</summary>
