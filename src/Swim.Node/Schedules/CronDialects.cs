@@ -41,7 +41,7 @@ internal static partial class CronDialects
         var fields = expression.Split(' ');
         if (fields[0].Split('=') is ["CRON_TZ" or "TZ", _])
             return "The time zone isn't part of the expression. Use ScheduleOptions.Zone, the CLI's zone option, or time_zone in the API.";
-        if (expression.Contains(", ", StringComparison.Ordinal)) return "A space separates fields, so remove the space after the comma.";
+        if (fields.Any(static field => field is [_, .., ','])) return "Spaces separate fields, so remove the space after the comma.";
         if (fields[0].Split(':') is [[var first, ..], _, ..] && char.IsLetter(first))
             return "An expression can have one dialect, which is hangfire or quartz.";
         if (dialect == ScheduleSyntax.Quartz) return fault;

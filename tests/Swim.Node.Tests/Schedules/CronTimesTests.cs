@@ -67,7 +67,7 @@ public sealed class CronTimesTests
     [InlineData("cron", "@every 99999999999d", "from 1s to 3650d")]
     [InlineData("cron", "CRON_TZ=Europe/Berlin 0 6 * * *", "ScheduleOptions.Zone")]
     [InlineData("cron", "0 9 * * 1, 4", "space after the comma")]
-    [InlineData("cron", "TZ=UTC @daily", "--zone")]
+    [InlineData("cron", "TZ=UTC @daily", "ScheduleOptions.Zone")]
     [InlineData("cron", "0 0 6 * * ? 2030", "no field for the year")]
     [InlineData("cron", "0 9 ? * MON-FRI *", "write \"0 9 ? * MON-FRI\"")]
     [InlineData("cron", "* *", "minute, hour")]
