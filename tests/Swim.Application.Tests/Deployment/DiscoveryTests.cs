@@ -90,6 +90,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_lone_member_restarts_without_the_database()
     {
         await using var all = await DeployAsync();

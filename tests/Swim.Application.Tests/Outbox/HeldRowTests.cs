@@ -37,6 +37,7 @@ public sealed class HeldRowTests(Databases databases)
     }
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task A_new_cluster_runs_held_rows_only_after_their_own_has_stopped_renewing_them(string kind)
     {
         var connection = await databases.NewAsync(kind);

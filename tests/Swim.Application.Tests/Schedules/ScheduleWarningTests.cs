@@ -129,6 +129,7 @@ public sealed class ScheduleWarningTests : IDisposable
 
     [Theory]
     [InlineData("acme", "admin", 1), InlineData("acme", null, 1), InlineData(null, "admin", 1), InlineData("acme", "acme", 0)]
+    [Trait("Speed", "Long")]
     public async Task Setting_a_schedule_again_warns_if_an_implicit_header_changes(string? first, string? second, int warnings)
     {
         await using var cluster = Start(out _);

@@ -44,6 +44,7 @@ public sealed class TraceExportTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_endpoint_that_is_no_address_is_named_and_the_node_runs()
     {
         await using var node = Start("collector 4317");

@@ -55,6 +55,7 @@ public sealed class FlowTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_chain_of_1000_steps_has_one_hash_and_runs()
     {
         var steps = Enumerable.Repeat<Flow<Number, Number>>(Inc, 1_000).ToList();

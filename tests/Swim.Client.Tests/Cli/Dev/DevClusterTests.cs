@@ -71,6 +71,7 @@ public sealed class DevClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_program_does_not_outlive_a_node_that_is_killed()
     {
         var pids = Path.Combine(_directory, "pids");
