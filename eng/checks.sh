@@ -3,7 +3,8 @@
 #
 # A check's group says when it runs:
 #   always              in every CI run, and before a release
-#   integration, chaos  one of each group in a CI run, in rotation; all of them before a release
+#   integration, chaos, simulation
+#                       one of each group in a CI run, in rotation; all of them before a release
 #   release             only before a release
 #   experiment          only with --experiments
 # A check exits with 77 if this machine can't run it.
@@ -13,7 +14,7 @@
 readonly LAST_RELEASE=5b071e7c
 
 # These run on virtual time, so they can use whatever CPU time the checks with real clusters leave.
-readonly BACKGROUND_CHECKS=(sweeps planted-bugs more-seeds)
+readonly BACKGROUND_CHECKS=(sweeps large-clusters planted-bugs more-seeds)
 
 CHECKS=()
 declare -A CHECK_GROUP=() CHECK_COMMAND=()
@@ -43,17 +44,21 @@ chaos_group_of() {
 }
 
 define_checks() {
-  local name group scenarios
+  local name group scenarios history=Simulation.Tests.History. promises=Simulation.Tests.Scenarios.
   define_check always format check_format
   define_check always lint scripts/lint.sh
   define_check always patches scripts/planted-bugs.sh --check
   define_check always tests scripts/test.sh --strict
-  define_check always long-tests scripts/test.sh --strict --long
+  define_check always long-tests scripts/test.sh --strict --long --filter "FullyQualifiedName!~$history&FullyQualifiedName!~$promises"
   define_check always coverlet under_coverlet
   define_check always packages scripts/package.sh --built
   define_check always docs scripts/docs.sh
   define_check always demo scripts/demo.sh
   define_check always sweeps scripts/sweeps.sh
+
+  define_check simulation long-history scripts/test.sh --long --filter "$history" Swim.Simulation.Tests
+  define_check simulation long-scenarios scripts/test.sh --long --filter "$promises" Swim.Simulation.Tests
+  define_check simulation large-clusters scripts/sweeps.sh --large
 
   for name in actionlint foreign workers mcp prometheus nginx kubernetes wine; do define_check integration "$name" "scripts/$name.sh"; done
   define_check integration peers build_peers

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The runs of the simulator that every change must pass, beyond those of the tests. Exits 0 only if all held.
 # It takes the first fifth of each range of seeds, or with --all-seeds the whole range.
+# Clusters of 100 nodes run only with --all-seeds, or on their own with --large.
 # With --release: every planted bug and the long simulations, through scripts/check.sh.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
@@ -8,8 +9,8 @@ source "$ROOT/eng/frugal.sh"
 cd "$ROOT"
 
 readonly MODE="$*"
-if [[ $MODE != @(|--all-seeds|--release) ]]; then
-  echo "usage: scripts/sweeps.sh [--all-seeds | --release]" >&2
+if [[ $MODE != @(|--all-seeds|--large|--release) ]]; then
+  echo "usage: scripts/sweeps.sh [--all-seeds | --large | --release]" >&2
   exit 2
 fi
 
@@ -31,6 +32,12 @@ seeds() {
   if [[ $MODE == --all-seeds ]]; then echo "$1-$2"; else echo "$1-$(($1 + ($2 - $1) / 5))"; fi
 }
 
+if [[ $MODE == @(--all-seeds|--large) ]]; then
+  sweep --seeds "$(seeds 1 20)" --nodes 100
+  sweep --scenario steal --seeds "$(seeds 3 4)" --nodes 100
+fi
+if [[ $MODE == --large ]]; then exit; fi
+
 # These use one processor, so they go first, while the other checks use the rest.
 for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done
 
@@ -38,7 +45,6 @@ for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership 
 sweep --scenario everything --seeds "$(seeds 1 80)"
 sweep --scenario methods --seeds "$(seeds 1 100)"
 sweep --seeds "$(seeds 1 100)" --nodes 8
-sweep --seeds "$(seeds 1 20)" --nodes 100
 sweep --scenario worker-moves --seeds "$(seeds 1 20)" --nodes 5
 sweep --scenario steal,priorities,preempt,limits,scheduling --seeds "$(seeds 1 4)" --nodes 6
 sweep --scenario flow,retry,returned,schedules --seeds "$(seeds 11 14)" --nodes 4
@@ -47,4 +53,3 @@ sweep --scenario sealed-rot --seeds "$(seeds 1 3)" --nodes 5
 sweep --scenario centre-lost --seeds "$(seeds 3 8)" --nodes 6
 sweep --scenario slow --seeds "$(seeds 1 12)" --nodes 5
 sweep --scenario pods-deleted,pods-split --seeds "$(seeds 1 4)" --nodes 3
-sweep --scenario steal --seeds "$(seeds 3 4)" --nodes 100
