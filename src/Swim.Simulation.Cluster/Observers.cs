@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Workers;
 
@@ -35,6 +36,16 @@ internal interface IObserver
 
     /// <summary>A node's life begins; its log gave the records up to <paramref name="position"/>.</summary>
     void OnRecovered(int node, long position)
+    {
+    }
+
+    /// <summary>A node has replayed its log into <paramref name="kernel"/>, which has not started yet.</summary>
+    void OnLogOpened(int node, StateKernel kernel)
+    {
+    }
+
+    /// <summary>A node's process is about to end. Its memory and disk are still intact.</summary>
+    void OnCrashing(int node)
     {
     }
 
@@ -113,6 +124,12 @@ internal sealed class Observers : IObserver
 
     /// <inheritdoc/>
     public void OnRecovered(int node, long position) => _all.ForEach(observer => observer.OnRecovered(node, position));
+
+    /// <inheritdoc/>
+    public void OnLogOpened(int node, StateKernel kernel) => _all.ForEach(observer => observer.OnLogOpened(node, kernel));
+
+    /// <inheritdoc/>
+    public void OnCrashing(int node) => _all.ForEach(observer => observer.OnCrashing(node));
 
     /// <inheritdoc/>
     public void OnDecayed(int node) => _all.ForEach(observer => observer.OnDecayed(node));

@@ -42,6 +42,7 @@ internal sealed class DiskLog
         kernel.OnRecovered(report.LastPosition);
         _synced = report.LastPosition;
         world.Observers.OnRecovered(setup.Index, report.LastPosition);
+        world.Observers.OnLogOpened(setup.Index, kernel);
     }
 
     /// <summary>Told when the disk has no room for a record, and when it has again; meanwhile records wait.</summary>

@@ -21,7 +21,6 @@ public sealed class SimNode : IReceiver
     private NodeSetup _setup;
     private SimWorld? _world;
     private SimProcess? _process;
-    private bool _hasDecayed;
     private long _checkpointsBefore;
     private ulong _lives;
     private SimDiskImage? _backup;
@@ -82,6 +81,15 @@ public sealed class SimNode : IReceiver
     /// <summary>For tests that look at its files, or damage one.</summary>
     internal SimDisk Disk => _disk;
 
+    /// <summary>The contents of its history files, unaffected by faults.</summary>
+    internal PackCopies Copies => _copies;
+
+    /// <summary>How often <see cref="Decay"/> has damaged its log and checkpoint.</summary>
+    internal int DecayCount { get; private set; }
+
+    /// <summary>The history files that <see cref="Rot"/> has damaged or deleted.</summary>
+    internal IReadOnlySet<string> DamagedHistory => _rotten;
+
     /// <summary>Its process; null while it is down.</summary>
     internal SimProcess? Process => _process;
 
@@ -139,7 +147,7 @@ public sealed class SimNode : IReceiver
     {
         try
         {
-            return new SimProcess(_setup, _clock, ++_lives, _world!, new SimStorage(_disk, _copies, _hasDecayed));
+            return new SimProcess(_setup, _clock, ++_lives, _world!, new SimStorage(_disk, _copies, DecayCount > 0));
         }
         catch (DiskFullException)
         {
@@ -242,11 +250,12 @@ public sealed class SimNode : IReceiver
     public void Crash(bool losesPower)
     {
         if (_process is null) return;
+        _world!.Observers.OnCrashing(Index);
         _process.End(losesPower);
         HasPower = !losesPower;
         _checkpointsBefore += _process.State.Checkpoints;
         _process = null;
-        _world!.Network.BreakStreams(Index);
+        _world.Network.BreakStreams(Index);
     }
 
     /// <summary>Puts an empty disk in its place, but for the boot counter, which belongs to the id that the machine keeps; the process ends.</summary>
@@ -287,7 +296,7 @@ public sealed class SimNode : IReceiver
     public int Decay(Prng prng)
     {
         Invariant.Holds(_process is null, "what is written while it decays is not the matter here");
-        _hasDecayed = true;
+        DecayCount++;
         _world!.Observers.OnDecayed(Index);
         var parts = _disk.List().Where(IsState).ToList();
         foreach (var name in parts)

@@ -1,5 +1,6 @@
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Methods;
+using Swim.Simulation.Checkers.Replay;
 using Swim.Simulation.Checkers.Sagas;
 using Swim.Simulation.Checkers.Schedules;
 using Swim.Simulation.Flows;
@@ -36,7 +37,7 @@ internal static class Promises
         new DepsSatisfiedChecker(work),
         new NoDotReuseChecker(work.Cluster),
         new SeenOnlyAfterDurableChecker(),
-        new DurableSurvivesCrashChecker(),
+        new ReplayMatchesMemoryChecker(work.Cluster),
         new NoWriteBeforeExchangeChecker(work),
         new ContextNeverAheadOfDataChecker(work.Cluster),
         new AckMeansOwnersDurableChecker(work),
@@ -106,7 +107,7 @@ internal static class Promises
         new HandoffChecker(),
         new NoDotReuseChecker(work.Cluster),
         new SeenOnlyAfterDurableChecker(),
-        new DurableSurvivesCrashChecker(),
+        new ReplayMatchesMemoryChecker(work.Cluster),
         new ContextNeverAheadOfDataChecker(work.Cluster),
         new CreditsWithinSlotsChecker(),
     ];

@@ -1,0 +1,63 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Simulation.Nodes;
+
+namespace Swim.Simulation.Checkers.Replay;
+
+/// <summary>Compares a bucket in a node's memory with the same bucket after a replay of the node's log.</summary>
+internal static class BucketComparison
+{
+    /// <summary>Describes the first difference, or returns null.</summary>
+    public static string? FindDifference(Bucket held, Bucket replayed, PackCopies copies)
+    {
+        if (held.Forgotten.Floor != replayed.Forgotten.Floor)
+            return $"the low-water mark is {held.Forgotten.Floor} in memory and {replayed.Forgotten.Floor} after replay";
+        if (!held.Context.SameAs(replayed.Context))
+            return $"the context is {Describe(held.Context)} in memory and {Describe(replayed.Context)} after replay";
+        return CompareCells(held, replayed, copies) ?? CompareQuarantined(held, replayed);
+    }
+
+    private static string? CompareCells(Bucket held, Bucket replayed, PackCopies copies)
+    {
+        if (held.Digest == replayed.Digest && PacksOf(held).SequenceEqual(PacksOf(replayed))
+            && TombstonesOf(held).SequenceEqual(TombstonesOf(replayed))) return null;
+
+        // Sealing is not logged, so the same cell may be in a history file on one side and in memory on the other.
+        var (expected, actual) = (CellsOf(held, copies), CellsOf(replayed, copies));
+        foreach (var (key, cell) in expected)
+        {
+            if (!actual.Remove(key, out var other)) return $"replay loses the cell {key}";
+            if (!cell.SameAs(other)) return $"replay returns another value for the cell {key}";
+        }
+
+        return actual.Count == 0 ? null : $"replay returns the cell {actual.Keys.Min()}, which is not in memory";
+    }
+
+    // Replay may quarantine more: a record can be replayed over a checkpoint that already has a later use of the same ID.
+    private static string? CompareQuarantined(Bucket held, Bucket replayed) =>
+        held.Forgotten.Aside.ExceptBy(replayed.Forgotten.Aside.Select(static cell => cell.Key), static cell => cell.Key)
+            .Select(static cell => $"replay loses the quarantined cell {cell.Key}").FirstOrDefault();
+
+    private static Dictionary<CellKey, Cell> CellsOf(Bucket bucket, PackCopies copies)
+    {
+        var cells = bucket.Unsealed.ToDictionary(static cell => cell.Key);
+        foreach (var cell in PacksOf(bucket).SelectMany(pack => copies.Files[pack.File][pack.Ordinal]))
+        {
+            if (IsOutlived(cell)) continue;
+            if (!cells.TryGetValue(cell.Key, out var other) || other.CompareTo(cell) < 0) cells[cell.Key] = cell;
+        }
+
+        return cells;
+
+        // A planner starts a child without reading the pack that has the tombstone of an earlier child with that ID.
+        bool IsOutlived(Cell cell) => cell.Key.Kind == CellKind.Tombstone
+            && bucket.Find(cell.Key.Workflow)?.Find(CellKind.Lineage, default)?.Timestamp > cell.Timestamp;
+    }
+
+    private static IEnumerable<(int File, int Ordinal)> PacksOf(Bucket bucket) =>
+        bucket.Sealed?.All.Select(static pack => (pack.File.Number, pack.Ordinal)) ?? [];
+
+    private static IEnumerable<ulong> TombstonesOf(Bucket bucket) => bucket.Forgotten.Tombstones.Select(static entry => entry.Cell.Digest);
+
+    private static string Describe(DotContext context) => $"{{{string.Join(' ', context.Vector)}; {string.Join(' ', context.Cloud)}}}";
+}
