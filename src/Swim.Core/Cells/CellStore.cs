@@ -14,7 +14,8 @@ namespace Swim.Core.Cells;
 
 /// <summary>
 /// The buckets of one node and the record that this turn appends to the log. Own writes and received ones go into one record, the
-/// atomic unit on disk, which is cut only between two inputs or plans. A context advances only in the record that applies the cells.
+/// atomic unit on disk, which is cut between two inputs or plans, and after a removal. A context advances only in the record that
+/// applies the cells.
 /// </summary>
 internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = null)
 {
@@ -55,7 +56,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     internal Action<DeltaFrame>? Merging { get; set; }
 
     /// <summary>Makes a record of what was written so far, and spreads it.</summary>
-    internal Action? Cut { get; set; }
+    internal Action? Cut { private get; set; }
 
     /// <summary>How often a bucket was opened since the start: with the same number the same ones are held, or fewer.</summary>
     public long OpenedCount { get; private set; }
@@ -230,7 +231,10 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         return true;
     }
 
-    /// <summary>Forgets something of a bucket; becomes part of this call's record.</summary>
+    /// <summary>
+    /// Forgets something of a bucket. A removal ends the open record at once. Waiting for the first conflicting cell instead could
+    /// split writes that belong together, such as a child and the status of the task that starts it.
+    /// </summary>
     public void Forget(Forgetting forgetting)
     {
         foreach (var id in forgetting.SetAside)
@@ -241,6 +245,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         Apply(forgetting);
         _record.AddForgetting(forgetting);
         SetAsideCount += forgetting.SetAside.Count;
+        if (_record.HasRemoval) Cut?.Invoke();
     }
 
     /// <summary>Drops all that was derived from a workflow, as if its cells had just arrived. The log stays as it is.</summary>
@@ -259,13 +264,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     internal bool HasQuarantined(WorkflowId id) => _quarantinedUses.ContainsKey(id);
 
     /// <summary>Drops tombstones because workflows with the same IDs are about to be stored.</summary>
-    public void DropOutlived(int bucket, IReadOnlyList<WorkflowId> workflows)
-    {
-        if (workflows.Count == 0) return;
+    public void DropOutlived(int bucket, IReadOnlyList<WorkflowId> workflows) =>
         Forget(new Forgetting(bucket, HlcTimestamp.Zero, workflows, []));
-        // Replay applies the cells of a record before what it forgets, so the new cells need a later record.
-        Cut?.Invoke();
-    }
 
     /// <summary>
     /// Drops all cells of a bucket and what was seen of it, in the record of this call; others must hold them. Nothing of it may be

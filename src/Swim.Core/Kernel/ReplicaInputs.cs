@@ -135,7 +135,6 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
         else if (timer == Sealer.Timer) parts.History.Sealer.OnTimer();
         else if (timer == RunScans.Timer) parts.Commands.Scans.OnTimer();
-        // Replay applies the cells of a record before what it forgets. So nothing may be written after a tick in its record.
         End();
     }
 
@@ -208,8 +207,6 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (_replicator.Readiness.IsReady) parts.Due.Add(parts.Planner.Tend(parts.Duties.Plans));
         parts.Planner.Waiting.Tend();
         parts.Commands.Tend();
-        // A command that has come round to this node writes now, and not after what the collector forgets below.
-        parts.Commands.ServeOwn();
         if (_replicator.Readiness.IsReady) parts.Replaced.Tend();
         parts.Runs.Tend(_call.Now);
         _store.Commons.Parsed.Tend(_call.Now);

@@ -85,7 +85,6 @@ internal sealed class UnreadableExpiry(ReplicaCall call, CellStore store, Replic
         var workflows = bucket.Sealed!.Sums.Workflows - counted.Sums.Workflows;
         bucket.LosePacks(counted.Unreadable, counted.Sums);
         store.Forget(new Forgetting(bucket.Number, Horizon.Value, [], []));
-        store.Cut?.Invoke();
         call.Outbox.Notify(new UnreadableExpired(bucket.Number, workflows));
         Clear(bucket.Number);
     }

@@ -3,6 +3,7 @@ using MessagePack;
 using Swim.Core.Cells.Journals;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
@@ -33,6 +34,12 @@ internal sealed class OpenRecord
     /// <summary>True once this node has written.</summary>
     public bool HasOwn => _own.Count > 0;
 
+    /// <summary>
+    /// True once the record removes a tombstone, a workflow or a writer. It accepts no more frames then: replay applies frames first,
+    /// so the removal would undo them. Raising a low-water mark has the same result in either order.
+    /// </summary>
+    public bool HasRemoval { get; private set; }
+
     /// <summary>Of how many buckets it tells.</summary>
     public int BucketCount => _buckets.Count;
 
@@ -45,6 +52,7 @@ internal sealed class OpenRecord
     /// <summary>Takes a write of this node; true for the first in its bucket.</summary>
     public bool AddOwn(int bucket, Cell cell)
     {
+        Invariant.Holds(!HasRemoval, "no write follows a removal in the same log record");
         var isFirst = !_own.TryGetValue(bucket, out var writes);
         if (isFirst) _buckets.Add(bucket);
         (writes ?? (_own[bucket] = new OwnWrites())).Add(cell);
@@ -54,6 +62,7 @@ internal sealed class OpenRecord
     /// <summary>Takes a frame of another node, as far as it was news.</summary>
     public void AddReceived(DeltaFrame frame)
     {
+        Invariant.Holds(!HasRemoval, "no frame follows a removal in the same log record");
         _buckets.Add(frame.Bucket);
         _received.Add(frame);
     }
@@ -62,6 +71,7 @@ internal sealed class OpenRecord
     {
         _buckets.Add(forgetting.Bucket);
         _forgettings.Add(forgetting);
+        HasRemoval |= forgetting.Dropped.Count > 0 || forgetting.SetAside.Count > 0 || forgetting.Retired.Count > 0;
     }
 
     public void AddDrop(int bucket, ulong lastOwnWrite)
@@ -94,6 +104,7 @@ internal sealed class OpenRecord
         _received.Clear();
         _forgettings.Clear();
         _dropped.Clear();
+        HasRemoval = false;
         Roll = null;
     }
 

@@ -36,8 +36,6 @@ internal static class EarlierChildren
         if (children.Count == 0) return;
         store.Forget(new Forgetting(children[0].Bucket, HlcTimestamp.Zero, [], children.ConvertAll(static child => child.Id)));
         foreach (var child in children) call.Outbox.Notify(new WorkflowSetAside(child.Id));
-        // Replay applies the cells of a record before what it forgets.
-        store.Cut?.Invoke();
     }
 
     private static WorkflowId? NamedRootOf(WorkflowCells cells) =>

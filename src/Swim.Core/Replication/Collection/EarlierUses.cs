@@ -141,8 +141,6 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
         store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], [.. earlier.Select(static cells => cells.Id)]));
         foreach (var cells in earlier) call.Outbox.Notify(new WorkflowSetAside(cells.Id));
 
-        // Replay applies the cells of a record before what it forgets.
-        store.Cut?.Invoke();
         store.Merge(DeltaFrame.Repair(bucket.Number, [definition], null));
         if (later.Sum(static cell => (long)DeltaFrame.BytesOf(cell)) <= DeltaFrame.CellsBytesMax)
             store.Merge(DeltaFrame.Repair(bucket.Number, later, null));

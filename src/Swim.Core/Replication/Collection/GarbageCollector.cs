@@ -89,7 +89,6 @@ internal sealed class GarbageCollector(
         if (store.Find(number) is not { HasMark: false } bucket || !call.Placement.Map.IsHomeOwner(number, call.Self)) return;
         if (!bucket.Context.Covers(theirs)) return;
         store.Forget(new Forgetting(number, floor, [], []));
-        store.Cut?.Invoke();
     }
 
     /// <summary>This node has lost some of what it had heard.</summary>
@@ -111,12 +110,7 @@ internal sealed class GarbageCollector(
         origins.Tend();
         if (store.System.Pause.IsOn) return;
         if (_offeredFloors.Count > 0 && horizon != HlcTimestamp.Zero) InheritFloors(horizon);
-        if (IsHastened)
-        {
-            TendHastened(horizon, isComplete);
-            // Nothing may be written in a bucket after what was forgotten there in this record.
-            store.Cut?.Invoke();
-        }
+        if (IsHastened) TendHastened(horizon, isComplete);
 
         var left = CollectsMax;
         for (var looks = Looks(); looks > 0 && left > 0; looks--)

@@ -77,10 +77,11 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         var outlived = frame.Cells
             .Where(cell => bucket.Forgotten.Find(cell.Key.Workflow) is { } tombstone && Replaces(cell, tombstone))
             .Select(static cell => cell.Key.Workflow).Distinct().ToList();
+        if (outlived.Count == 0) return;
+
         // The tombstones of their children may never come, since those give way to the later use too.
-        if (EarlierUses.ChildrenLeftOf(bucket, outlived) is [_, ..] children)
-            store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], children.ConvertAll(static child => child.Id)));
-        store.DropOutlived(bucket.Number, outlived);
+        var children = EarlierUses.ChildrenLeftOf(bucket, outlived).ConvertAll(static child => child.Id);
+        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, outlived, children));
 
         bool Replaces(Cell cell, Cell tombstone) => cell.Key.Kind switch
         {

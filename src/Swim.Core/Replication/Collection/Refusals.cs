@@ -103,7 +103,5 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
             .Select(static cells => cells.Id).ToList();
         store.Forget(new Forgetting(bucket, HlcTimestamp.Zero, [], workflows));
         foreach (var id in workflows) call.Outbox.Notify(new WorkflowSetAside(id));
-        // Replay applies the cells of a record before what it forgets, so a later use needs a later record.
-        store.Cut?.Invoke();
     }
 }

@@ -25,6 +25,7 @@ internal sealed class WriterStates
         var records = Enumerable.Range(1, members).ToImmutableSortedDictionary(
             static id => new NodeId((ulong)id), static id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive, new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16)));
         State.Placement = Placement.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
+        State.Store.Cut = () => State.Store.Commit(State.Outbox);
         Acks = new ReplicationAcks(State.Call, State.Store);
         Retirement = new WriterRetirement(State.Call, State.Store, Acks);
         Guard = new WriterGuard(State.Call, State.Store);
