@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Swim.Node.Platform;
@@ -22,12 +23,11 @@ internal sealed class InputLoop : IDisposable
 
     private readonly object _gate = new();
     private readonly Queue<Action<Now>> _inputs = new();
-    private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();
+    private readonly TimerQueue _timers = new();
     private readonly Action<Now, NodeTimer> _onTimer;
     private readonly Action<Exception> _onFatal;
     private readonly int _capacity;
     private readonly Thread _thread;
-    private long _order;
     private long _steps;
     private bool _isStopping;
     private volatile bool _isAbandoned;
@@ -74,7 +74,7 @@ internal sealed class InputLoop : IDisposable
     public bool Post(Action<Now> input) => Post(input, int.MaxValue);
 
     /// <summary>Calls back with <paramref name="timer"/> when it is due. Only from inputs of this loop.</summary>
-    public void SetTimer(NodeTimer timer, long dueTicks) => _timers.Enqueue(timer, (dueTicks, ++_order));
+    public void SetTimer(NodeTimer timer, long dueTicks) => _timers.Add(timer, dueTicks);
 
     /// <summary>Ends the thread after the input at hand, or abandons it.</summary>
     public void Dispose()
@@ -103,10 +103,11 @@ internal sealed class InputLoop : IDisposable
     {
         try
         {
+            Action<NodeTimer> fire = Fire;
             while (true)
             {
                 var began = HostClock.Read(Clock).Ticks;
-                RunTimersDueAt(began);
+                _timers.FireDue(began, Coalesced, fire);
                 if (!RunInputs(began)) break;
             }
         }
@@ -128,18 +129,12 @@ internal sealed class InputLoop : IDisposable
 
     private void Step() => Volatile.Write(ref _steps, _steps + 1);
 
-    private void RunTimersDueAt(long ticks)
+    private void Fire(NodeTimer timer)
     {
-        var isServed = false;
-        while (_timers.TryPeek(out _, out var at) && at.Due <= ticks && !_isAbandoned)
-        {
-            var timer = _timers.Dequeue();
-            if (timer == Coalesced && isServed) continue;
-            isServed |= timer == Coalesced;
-            Step();
-            _onTimer(HostClock.Read(Clock), timer);
-            Step();
-        }
+        if (_isAbandoned) return;
+        Step();
+        _onTimer(HostClock.Read(Clock), timer);
+        Step();
     }
 
     // Inputs get as much time as the timers took: one that takes longer than its period must not keep them out. False when the loop ends.
@@ -195,8 +190,8 @@ internal sealed class InputLoop : IDisposable
 
     private int UntilNextTimer()
     {
-        if (!_timers.TryPeek(out _, out var at)) return Timeout.Infinite;
-        var ticks = Math.Max(0, at.Due - HostClock.Read(Clock).Ticks);
+        if (_timers.NextDueTicks is not { } due) return Timeout.Infinite;
+        var ticks = Math.Max(0, due - HostClock.Read(Clock).Ticks);
         return (int)Math.Min(int.MaxValue, (ticks + Now.TicksPerMs - 1) / Now.TicksPerMs);
     }
 }

@@ -44,6 +44,7 @@ internal sealed class StateLoop : IDisposable
     private readonly ConcurrentDictionary<long, (TaskCompletionSource<Reply> Answer, AnswerLease? Lease)> _commands = new();
     private readonly LargeAnswers _largeAnswers;
     private readonly Admission _admission;
+    private readonly Lock _admissionLock = new();
     private readonly long _framesBytesMax;
     private readonly Counters _counters;
     private readonly NodeMetrics _metrics;
@@ -94,7 +95,7 @@ internal sealed class StateLoop : IDisposable
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal)
         {
             OnTurnEnded = EndTurn,
-            Coalesced = new NodeTimer(Core.Planning.WaitingRoom.Timer, 0, 0),
+            Coalesced = TimerQueue.TurnRequest,
             Clock = options.Clock,
         };
         _tools = new ToolRunner(
@@ -344,7 +345,7 @@ internal sealed class StateLoop : IDisposable
 
     private async Task<Reply?> AdmitAsync(SubmitCommand submit, CancellationToken cancellation)
     {
-        if (_admission.Enter(HostClock.Now, submit.Definition.Length + submit.Input.Length, out var comeBack) is not { } place) return Busy(comeBack);
+        if (Enter(submit, out var comeBack) is not { } place) return Busy(comeBack);
         Reply? reply = null;
         try
         {
@@ -352,8 +353,15 @@ internal sealed class StateLoop : IDisposable
         }
         finally
         {
-            _admission.Leave(HostClock.Now, place, isAnswered: reply is Submitted);
+            var now = HostClock.Now;
+            lock (_admissionLock) _admission.Leave(now, place, isAnswered: reply is Submitted);
         }
+    }
+
+    private LinkedListNode<(long, long)>? Enter(SubmitCommand submit, out TimeSpan comeBack)
+    {
+        var now = HostClock.Now;
+        lock (_admissionLock) return _admission.Enter(now, submit.Definition.Length + submit.Input.Length, out comeBack);
     }
 
     private Refused Busy(TimeSpan comeBack)

@@ -77,8 +77,7 @@ internal sealed class CoreCalls(IApiNode node)
     private async ValueTask GuardAsync(Command command, Submitted submitted, CancellationToken cancel)
     {
         if (node is not NodeParts { Membership.Discovery: { } discovery }) return;
-        var lacksCopies = submitted.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local };
-        if (!await discovery.MayAcknowledgeAsync(lacksCopies, cancel).ConfigureAwait(false))
+        if (!await discovery.MayAcknowledgeAsync(command, submitted, cancel).ConfigureAwait(false))
             throw ApiErrors.Of(StatusCode.Unavailable, "NO_REPLICA_REACHABLE", DiscoveryAdvice.CutOff, true);
     }
 }

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using Swim.Client;
+using Swim.Core.Contract;
+using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
@@ -45,19 +47,12 @@ internal sealed class DiscoveryLoop(
     /// <summary>The listed addresses at which the node had not reached a member when it last read the list.</summary>
     public IEnumerable<string> UnreachedAddresses => _called.Select(static entry => entry.Address);
 
-    private bool ReachesMost
-    {
-        get
-        {
-            var others = membership.Members.Members.Values.Where(member => member.Id != self && member.State != MemberState.Left).ToList();
-            return 2 * (1 + others.Count(static member => member.IsLive)) > 1 + others.Count;
-        }
-    }
+    private bool ReachesMost => AcknowledgmentVeto.ReachesMost(membership.Members, self);
 
     /// <summary>False if a stored job must not be acknowledged, since the others might remove this member with its only copy.</summary>
-    public async ValueTask<bool> MayAcknowledgeAsync(bool lacksCopies, CancellationToken cancel)
+    public async ValueTask<bool> MayAcknowledgeAsync(Command command, Submitted reply, CancellationToken cancel)
     {
-        if (!node.Ephemeral || (!lacksCopies && ReachesMost)) return true;
+        if (!node.Ephemeral || !AcknowledgmentVeto.NeedsFlag(command, reply, membership.Members, self)) return true;
         var marked = _guard.MarkAsync();
         await marked.WaitAsync(_options.Patience, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return marked.IsCompleted;
@@ -84,7 +79,7 @@ internal sealed class DiscoveryLoop(
         while (!stopping.IsCancellationRequested)
         {
             var isMember = membership.IsReady;
-            _mark = _guard.BeginRound(hasCopies: ReachesMost && !isDegraded());
+            if (isMember) _mark = _guard.BeginRound(hasCopies: ReachesMost && !isDegraded());
             var fault = await RoundAsync(isMember ? RenewAsync : SearchAsync, RoundTime, stopping).ConfigureAwait(false);
             if (fault is not null && !stopping.IsCancellationRequested) OnFailure(fault);
             var pause = Task.Delay(fault is not null ? _options.Patience : isMember ? _options.Period : _options.SearchPeriod, stopping);

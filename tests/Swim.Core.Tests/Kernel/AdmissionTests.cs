@@ -1,13 +1,13 @@
+using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Node.Hosting;
 using Xunit;
 
-namespace Swim.Node.Tests.Hosting;
+namespace Swim.Core.Tests.Kernel;
 
 public sealed class AdmissionTests
 {
     private readonly Admission _admission = new();
-    private readonly Queue<Admission.Place> _waiting = new();
+    private readonly Queue<LinkedListNode<(long SinceTicks, long Bytes)>> _waiting = new();
     private Now _now = new(TimeSpan.FromHours(1).Ticks, 0);
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class AdmissionTests
         }
 
         Assert.InRange(refused, 4_000, 6_000);
-        Assert.InRange(_now.Since(_waiting.Peek().SinceTicks).TotalSeconds, 0, Admission.WaitMax.TotalSeconds + 0.1);
+        Assert.InRange(_now.Since(_waiting.Peek().Value.SinceTicks).TotalSeconds, 0, Admission.WaitMax.TotalSeconds + 0.1);
     }
 
     [Fact]
@@ -67,6 +67,16 @@ public sealed class AdmissionTests
         while (_waiting.TryDequeue(out var place)) _admission.Leave(_now, place, isAnswered: false);
         Pass(10_000);
         Assert.Equal(Admission.Burst, EnterUntilRefused(10_000));
+    }
+
+    [Fact]
+    public void A_submission_that_is_answered_out_of_order_frees_its_bytes()
+    {
+        EnterUntilRefused(1);
+        var large = _admission.Enter(_now, Admission.BytesMax - 1, out _)!;
+        Assert.Equal(0, EnterUntilRefused(1));
+        _admission.Leave(_now, large, isAnswered: true);
+        Assert.Equal(1, EnterUntilRefused(1));
     }
 
     private void Run(TimeSpan time, int answeredEachMs)

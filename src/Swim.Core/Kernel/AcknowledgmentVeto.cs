@@ -1,0 +1,45 @@
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>
+/// An ephemeral member that is cut off from its peers and from the discovery table looks dead, and is removed with its data. So it must
+/// flag its registration, which prevents the removal, before it acknowledges a job of which it may have the only copy.
+/// </summary>
+internal sealed class AcknowledgmentVeto(TimeSpan silence)
+{
+    private TimeSpan? _neededAt;
+    private TimeSpan? _renewedAt;
+
+    /// <summary>Whether a flag may come too late. After a silence or a restart, only the peers know if this is still a member.</summary>
+    public bool MayBeRemoved { get; set; }
+
+    public static bool NeedsFlag(Command command, Submitted reply, MembersSnapshot members, NodeId self) =>
+        (reply.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local })
+        || !ReachesMost(members, self);
+
+    // This node's own vote breaks a tie among the others.
+    public static bool ReachesMost(MembersSnapshot members, NodeId self) =>
+        members.Members.Values.Sum(member => member.Id == self || member.State == MemberState.Left ? 0 : member.IsLive ? 1 : -1) >= 0;
+
+    public void RequestFlag(TimeSpan now) => _neededAt = now;
+
+    /// <summary>Returns whether this renewal must write the flag, which stays until all work has been replicated for a while.</summary>
+    public bool BeginRenewal(TimeSpan now, bool hasCopies)
+    {
+        _renewedAt ??= now;
+        if (!hasCopies && _neededAt is not null) _neededAt = now;
+        if (now - _neededAt >= silence) _neededAt = null;
+        return _neededAt is not null;
+    }
+
+    /// <summary>Returns whether a flag that this renewal wrote permits acknowledgments.</summary>
+    public bool OnRenewed(TimeSpan now, bool reachesMost)
+    {
+        MayBeRemoved = !reachesMost && (MayBeRemoved || now - _renewedAt >= silence);
+        _renewedAt = now;
+        return !MayBeRemoved;
+    }
+}

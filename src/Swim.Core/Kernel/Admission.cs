@@ -1,0 +1,50 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>Rejects a submission that would wait too long, judging by the number that wait and the recent rate of answers.</summary>
+internal sealed class Admission(long bytesMax = Admission.BytesMax)
+{
+    // Always may wait however slow the answers are. Burst may wait while none has waited long, since an idle node has no useful rate.
+    public const int Always = 64;
+    public const int Burst = 5_000;
+    public const long BytesMax = 256L << 20;
+    private const int Slots = 8;
+    private const long SlotTicks = 250 * Now.TicksPerMs;
+
+    /// <summary>Half of the time that an owner has to answer.</summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(2_500);
+
+    private readonly LinkedList<(long SinceTicks, long Bytes)> _waiting = new();
+    private readonly int[] _answers = new int[Slots];
+    private long _slot;
+    private long _bytes;
+
+    /// <summary>Returns the place to pass to <see cref="Leave"/>, or null if the submission is rejected.</summary>
+    public LinkedListNode<(long SinceTicks, long Bytes)>? Enter(Now now, long bytes, out TimeSpan retryAfter)
+    {
+        AdvanceTo(now.Ticks / SlotTicks);
+        var perSecond = _answers.Sum() / TimeSpan.FromTicks(((Slots - 1) * SlotTicks) + (now.Ticks % SlotTicks)).TotalSeconds;
+        var isSlow = _waiting.First is { } oldest && now.Since(oldest.Value.SinceTicks) > WaitMax / 2;
+        var isFull = _waiting.Count >= Math.Max(isSlow ? Always : Burst, perSecond * WaitMax.TotalSeconds)
+            || (_waiting.Count > 0 && _bytes + bytes > bytesMax);
+        retryAfter = isFull ? TimeSpan.FromSeconds(Math.Clamp(_waiting.Count / perSecond, 1, 5)) : TimeSpan.Zero;
+        if (isFull) return null;
+        _bytes += bytes;
+        return _waiting.AddLast((now.Ticks, bytes));
+    }
+
+    public void Leave(Now now, LinkedListNode<(long SinceTicks, long Bytes)> place, bool isAnswered)
+    {
+        _waiting.Remove(place);
+        _bytes -= place.Value.Bytes;
+        AdvanceTo(now.Ticks / SlotTicks);
+        if (isAnswered) _answers[_slot % Slots]++;
+    }
+
+    private void AdvanceTo(long slot)
+    {
+        for (var expired = Math.Min(slot - _slot, Slots); expired > 0; expired--) _answers[(slot - expired + 1) % Slots] = 0;
+        _slot = Math.Max(_slot, slot);
+    }
+}

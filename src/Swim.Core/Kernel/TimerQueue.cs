@@ -1,0 +1,30 @@
+using Swim.Core.Contract;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>The pending timers of a host's loop, ordered by due time and then by arrival.</summary>
+internal sealed class TimerQueue
+{
+    /// <summary>The state kernel's timer that only asks for a turn, so that one call can serve several requests.</summary>
+    public static readonly NodeTimer TurnRequest = new(Planning.WaitingRoom.Timer, 0, 0);
+
+    private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();
+    private long _order;
+
+    public long? NextDueTicks => _timers.TryPeek(out _, out var at) ? at.Due : null;
+
+    public void Add(NodeTimer timer, long dueTicks) => _timers.Enqueue(timer, (dueTicks, ++_order));
+
+    /// <summary>Fires all due timers, but <paramref name="merged"/> only once. Returns the number of calls that this saved.</summary>
+    public int FireDue(long ticks, NodeTimer? merged, Action<NodeTimer> fire)
+    {
+        var requests = 0;
+        while (NextDueTicks <= ticks)
+        {
+            var timer = _timers.Dequeue();
+            if (timer != merged || ++requests == 1) fire(timer);
+        }
+
+        return Math.Max(0, requests - 1);
+    }
+}
