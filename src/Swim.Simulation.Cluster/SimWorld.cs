@@ -50,6 +50,12 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>True where turns of the state kernels take several inputs, as on a busy node. Their lengths come from the seed.</summary>
     public bool HasLongTurns { get; set; }
 
+    /// <summary>Whether nodes merge timers and reject submissions under load. An application's test cluster does neither.</summary>
+    public bool ShedsLoad { get; set; }
+
+    /// <summary>The table in which ephemeral nodes register, or null without database discovery. Set it before any node starts.</summary>
+    public DiscoveryTable? Discovery { get; set; }
+
     /// <summary>Whether the trace hash includes replies. Encoding them takes time, so an application's test cluster doesn't.</summary>
     public bool TracesReplies { get; set; }
 

@@ -9,11 +9,12 @@ namespace Swim.Simulation.Nodes;
 internal static class KernelFactory
 {
     /// <summary>The state core.</summary>
-    public static ReplicaCore Replica(NodeSetup setup, SimWorld world, IEnumerable<NodeId> known, Prng prng, PackCopies copies)
-    {
-        var settings = world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. known] });
-        return world.Sealing is null ? new ReplicaCore(settings, prng) : new ReplicaCore(settings, prng, copies.WithPacks);
-    }
+    public static ReplicaCore Replica(ReplicaSettings settings, SimWorld world, Prng prng, PackCopies copies) =>
+        world.Sealing is null ? new ReplicaCore(settings, prng) : new ReplicaCore(settings, prng, copies.WithPacks);
+
+    /// <summary>The settings of the state core.</summary>
+    public static ReplicaSettings Settings(NodeSetup setup, SimWorld world, IEnumerable<NodeId> known) =>
+        world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. known] });
 
     private static ReplicaSettings SettingsOf(NodeSetup setup, SimWorld world) => new(setup.Id, setup.ClusterId, world.Replicas)
     {

@@ -27,6 +27,7 @@ internal sealed class MembershipHost
     private readonly Outbox _outbox = new();
     private readonly SortedDictionary<long, Action<ReadOnlyMemory<byte>?>> _calls = [];
     private readonly ulong _stateSince;
+    private readonly bool _hasData;
     private long _lastCall;
 
     /// <summary>Prepares a life: reads what the disk knows of earlier ones.</summary>
@@ -37,7 +38,9 @@ internal sealed class MembershipHost
         WriteEpoch(Epoch);
         _stateSince = QuarantinedLog.Prepare(disk, Epoch, [EpochFile, KnownFile]);
         if (_stateSince == Epoch) world.Observers.OnBeganAnew(setup.Index);
-        _core = new MembershipCore(ReadSetup(), new SwimOptions(), new Prng(StableHash.Of(world.Seed, setup.Id.Value, number)));
+        var saved = ReadSetup();
+        _hasData = saved.WasMember && _stateSince != Epoch;
+        _core = new MembershipCore(saved, new SwimOptions(), new Prng(StableHash.Of(world.Seed, setup.Id.Value, number)));
     }
 
     /// <summary>The boot counter of this life.</summary>
@@ -60,6 +63,9 @@ internal sealed class MembershipHost
 
     /// <summary>Told of a dead member that the platform has dropped.</summary>
     public Action<NodeId>? OnDropped { get; set; }
+
+    /// <summary>Lists the running members once this node has joined. It is null without database discovery.</summary>
+    public DiscoveryHost? Discovery { get; set; }
 
     /// <summary>Begins.</summary>
     public void Start() => Give((now, outbox) => _core.Start(now, outbox));
@@ -154,6 +160,7 @@ internal sealed class MembershipHost
             case MembersChanged:
                 break;
             case Ready:
+                Discovery?.Start(_hasData);
                 OnMembers?.Invoke(Members);
                 break;
             case DeclaredLeft left:
@@ -187,7 +194,9 @@ internal sealed class MembershipHost
     // The name server is on every side of a cut.
     private void AnswerList()
     {
-        var list = new SeedList(_world.Listed.Select(_world.AddressOf).ToHashSet(), _world.Listed.SetEquals([_setup.Index]));
+        var list = Discovery is not null && IsReady
+            ? Discovery.Running
+            : new SeedList(_world.Listed.Select(_world.AddressOf).ToHashSet(), _world.Listed.SetEquals([_setup.Index]));
         Give((now, outbox) => _core.OnSeedsListed(now, list, outbox));
     }
 

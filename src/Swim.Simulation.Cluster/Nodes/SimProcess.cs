@@ -26,6 +26,8 @@ internal sealed class SimProcess
         Membership.OnDropped = id => State.Ask(new RemoveMemberCommand(id, Force: true), static _ => { });
         State.OnRemovals = Membership.OnRemovals;
         State.OnLevelRaised = Membership.OnLevelRaised;
+        if (world.Discovery is not null && setup.Meta.IsEphemeral)
+            State.Discovery = Membership.Discovery = new DiscoveryHost(setup, world, this);
     }
 
     /// <summary>Ends with the process.</summary>

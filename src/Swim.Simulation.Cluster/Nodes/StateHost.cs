@@ -35,6 +35,10 @@ internal sealed class StateHost
     private readonly ReplyTrace? _replies;
     private readonly SortedDictionary<long, Action<Reply>> _asked = [];
     private readonly List<Action<WorkerOutput>> _workers = [];
+    private readonly Admission _admission;
+    private readonly TimerQueue _timers = new();
+    private readonly Action<NodeTimer> _fire;
+    private readonly Action _fireDue;
     private long _lastAsked;
     private long _membersDueTicks;
     private long _framesDueTicks;
@@ -46,7 +50,11 @@ internal sealed class StateHost
         var (disk, copies, acceptsDamage) = storage;
         (_setup, _life, _clock, _world, _disk) = (setup, life, clock, world, disk);
         _prng = new Prng(StableHash.Of(world.Seed, setup.Id.Value, seed: number + 1_000));
-        Replica = KernelFactory.Replica(setup, world, MembershipHost.KnownOn(disk), new Prng(_prng.NextUInt64()), copies);
+        var settings = KernelFactory.Settings(setup, world, MembershipHost.KnownOn(disk));
+        _admission = new Admission(Math.Min(Admission.BytesMax, new MemoryShares(settings.MemoryBytes).OfBuffer));
+        _fire = Fire;
+        _fireDue = FireDue;
+        Replica = KernelFactory.Replica(settings, world, new Prng(_prng.NextUInt64()), copies);
         Scheduler = KernelFactory.Scheduler(setup);
         _kernel = new StateKernel(setup.Id, Replica, Scheduler) { HasLongTurns = world.HasLongTurns };
         _tasks = new TaskRunner(setup, life, clock, world, new Prng(_prng.NextUInt64()), OnTaskEnd);
@@ -73,6 +81,9 @@ internal sealed class StateHost
 
     /// <summary>Told of the language level that the cluster uses whenever it rises.</summary>
     public Action<int>? OnLevelRaised { get; set; }
+
+    /// <summary>Can delay or veto acknowledgments. It is null without database discovery.</summary>
+    public DiscoveryHost? Discovery { get; set; }
 
     /// <summary>The state that this node holds, for checkers to look at.</summary>
     public ReplicaCore Replica { get; }
@@ -136,6 +147,29 @@ internal sealed class StateHost
     /// <summary>A client asks. <paramref name="onReply"/> is called at most once: never where the process ends first.</summary>
     public void Ask(Command command, Action<Reply> onReply)
     {
+        var guarded = Discovery is { } discovery ? reply => discovery.Guard(command, reply, onReply) : onReply;
+        if (_world.ShedsLoad && command is SubmitCommand submit) Admit(submit, guarded);
+        else Serve(command, guarded);
+    }
+
+    private void Admit(SubmitCommand submit, Action<Reply> onReply)
+    {
+        if (_admission.Enter(_clock.Now, submit.Definition.Length + submit.Input.Length, out var retryAfter) is not { } place)
+        {
+            _world.Notices.Count(_setup.Index, new AdmissionRejected(submit.Id));
+            onReply(new Refused(RefusalReason.ResourceExhausted, "BUSY", "This node is overloaded.") { RetryAfter = retryAfter });
+            return;
+        }
+
+        Serve(submit, reply =>
+        {
+            _admission.Leave(_clock.Now, place, isAnswered: reply is Submitted);
+            onReply(reply);
+        });
+    }
+
+    private void Serve(Command command, Action<Reply> onReply)
+    {
         var id = ++_lastAsked;
         _asked[id] = onReply;
         Give(() => _kernel.OnCommand(_clock.Now, id, command), messages: 1);
@@ -170,6 +204,22 @@ internal sealed class StateHost
     private void OnFullChanged(bool isFull) => Give(() => _kernel.OnDiskFull(_clock.Now, isFull));
 
     private void OnDurable(long position) => Give(() => _kernel.OnPersisted(_clock.Now, position));
+
+    private void Schedule(SetTimer timer)
+    {
+        var due = _clock.ToVirtual(timer.DueTicks);
+        if (_world.ShedsLoad) _timers.Add(timer.Timer, due);
+        var fire = _world.ShedsLoad ? _fireDue : () => Fire(timer.Timer);
+        _world.Timeline.At(due, new SimEvent(EventKind.StateTimer, _setup.Index, _life, default, fire));
+    }
+
+    private void FireDue()
+    {
+        var saved = _timers.FireDue(_world.Timeline.Ticks, TimerQueue.TurnRequest, _fire);
+        if (saved > 0) _world.Notices.Count(_setup.Index, new TimersMerged(saved));
+    }
+
+    private void Fire(NodeTimer timer) => Give(() => _kernel.OnTimer(_clock.Now, timer));
 
     private void Give(Action input, int messages = 0)
     {
@@ -229,8 +279,7 @@ internal sealed class StateHost
                 Send(send);
                 break;
             case SetTimer timer:
-                _world.Timeline.At(_clock.ToVirtual(timer.DueTicks), new SimEvent(EventKind.StateTimer, _setup.Index, _life, default,
-                    () => Give(() => _kernel.OnTimer(_clock.Now, timer.Timer))));
+                Schedule(timer);
                 break;
             case RemovalsChanged changed:
                 HandOver(() => OnRemovals?.Invoke(changed.Removals));

@@ -58,4 +58,8 @@ internal enum Feature
 
     // This setting makes a few workflows take as many turns as a large backlog does.
     SmallSteps,
+
+    // These exercise the host's decisions: admission, and discovery's veto on acknowledgments.
+    RetryStorm,
+    Discovery,
 }

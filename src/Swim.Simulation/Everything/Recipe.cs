@@ -29,6 +29,7 @@ internal sealed class Recipe
 
         // Pods come and go by their platform, and refuse majority workflows.
         if (Has(Feature.Ephemeral)) _features.ExceptWith([Feature.Majority, Feature.Leave, Feature.Remove]);
+        else _features.Remove(Feature.Discovery);
         if (nodes == 1) _features.Remove(Feature.Leave);
         // Each of two clusters has its own voters and keys, and may have a single copy.
         if (nodes == 1 || LosesDisk || _features.Overlaps([Feature.Ephemeral, Feature.Majority, Feature.Leave]))
@@ -93,7 +94,7 @@ internal sealed class Recipe
     // What excuses much or takes long is rarer.
     private static int PerMille(Feature feature) => feature switch
     {
-        Feature.FaultMix => 650,
+        Feature.FaultMix or Feature.Discovery => 650,
         Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete or Feature.Methods => 500,
         Feature.SmallMemory => 250,
         Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop => 150,

@@ -72,6 +72,7 @@ internal sealed class RecipeFaults(Recipe recipe)
             Feature.SeparateStart => SeparateStart(draw),
             Feature.CutLog => draw.Plan.Add(at, new CutLogFault(node, IsMissing: draw.Prng.Chance(500))),
             Feature.UnreadableHistory => draw.Plan.Add(at, new RotFault(node)).Add(at + length, new RotFault(node)),
+            Feature.Discovery => Isolate(draw, node, at, length),
             _ => draw.Plan,
         };
     }
@@ -109,6 +110,15 @@ internal sealed class RecipeFaults(Recipe recipe)
             (at, new CrashFault(other[0], LosesPower: false)),
             (at + Second, new RestartFault(other[0])),
         ]);
+    }
+
+    // A pod loses its peers. It loses the database at the same time or later, and may get the database back first.
+    private FaultPlan Isolate(FaultDraw draw, int node, TimeSpan at, TimeSpan length)
+    {
+        var from = draw.Prng.Chance(600) ? at : at + (length / 2);
+        var until = at + (draw.Prng.Chance(500) ? length : length * 0.8);
+        return draw.Plan.Split(at, length, [node], [.. Enumerable.Range(0, recipe.Nodes + recipe.Spares).Where(other => other != node)])
+            .Add((from, new DatabaseFault(node, IsCutOff: true)), (until, new DatabaseFault(node, IsCutOff: false)));
     }
 
     // It may outlast the grace and the retention.

@@ -1,0 +1,129 @@
+using Swim.Core.Contract;
+using Swim.Core.Kernel;
+using Swim.Core.Membership;
+using Swim.Simulation.Time;
+
+namespace Swim.Simulation.Nodes;
+
+/// <summary>
+/// Renews a member's registration in the <see cref="DiscoveryTable"/>, and holds back acknowledgments as
+/// <see cref="AcknowledgmentVeto"/> demands. Nodes still find their cluster through the seed name.
+/// </summary>
+internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess process)
+{
+    private static readonly TimeSpan Silence = 3 * DiscoveryTable.Period;
+    private static readonly TimeSpan Timeout = DiscoveryTable.Period / 3;
+    private static readonly Refused Vetoed =
+        new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", "This node may be removed with the only copy of the job.");
+
+    private readonly DiscoveryTable _table = world.Discovery!;
+    private readonly AcknowledgmentVeto _veto = new(Silence);
+    private readonly SortedDictionary<int, (TimeSpan RenewedAt, TimeSpan SeenAt)> _seen = [];
+    private readonly List<Action> _waiting = [];
+    private bool _wantsFlag;
+    private bool _isProtected;
+    private long _round;
+
+    /// <summary>The members that must not be removed, or null while this node can't tell.</summary>
+    public SeedList? Running { get; private set; }
+
+    private TimeSpan Elapsed => new(world.Timeline.Ticks);
+
+    private MembersSnapshot Members => process.Membership.Members;
+
+    /// <summary>Begins to renew, once the node has joined.</summary>
+    public void Start(bool hasData)
+    {
+        _veto.MayBeRemoved = hasData;
+        if (hasData) RequestFlag();
+        else RenewAfter(world.Network.Delay());
+    }
+
+    /// <summary>Passes a reply to the client. An acknowledgment may wait for the flag, and becomes an error after a timeout.</summary>
+    public void Guard(Command command, Reply reply, Action<Reply> onReply)
+    {
+        if (reply is not Submitted submitted)
+        {
+            onReply(reply);
+            return;
+        }
+
+        Action acknowledge = () =>
+        {
+            if (command is SubmitCommand { Ack: >= AckLevel.K } && submitted.Acked < AckLevel.K)
+                world.Notices.Count(setup.Index, new AcknowledgedWithoutCopies(submitted.Id));
+            onReply(reply);
+        };
+        var needsFlag = AcknowledgmentVeto.NeedsFlag(command, submitted, Members, setup.Id);
+        if (needsFlag) RequestFlag();
+        if (!needsFlag || _isProtected)
+        {
+            acknowledge();
+            return;
+        }
+
+        _waiting.Add(acknowledge);
+        After(Timeout, () =>
+        {
+            if (!_waiting.Remove(acknowledge)) return;
+            world.Notices.Count(setup.Index, new AcknowledgmentVetoed(submitted.Id));
+            onReply(Vetoed);
+        });
+    }
+
+    private void RequestFlag()
+    {
+        _veto.RequestFlag(Elapsed);
+        if (!_wantsFlag) RenewAfter(world.Network.Delay());
+        _wantsFlag = true;
+    }
+
+    private void RenewAfter(TimeSpan delay)
+    {
+        var round = ++_round;
+        After(delay, () =>
+        {
+            if (round == _round) Renew();
+        });
+    }
+
+    private void Renew()
+    {
+        var reachesMost = AcknowledgmentVeto.ReachesMost(Members, setup.Id);
+        _wantsFlag = _veto.BeginRenewal(Elapsed, hasCopies: reachesMost && process.State.Replica.WhyDegraded is null);
+        _isProtected &= _wantsFlag;
+        if (_table.CutOff.Contains(setup.Index))
+        {
+            _seen.Clear();
+            Running = null;
+            RenewAfter(Timeout);
+            return;
+        }
+
+        _table.Rows[setup.Index] = (Elapsed, _wantsFlag);
+        var addresses = ReadAddresses();
+        Running = reachesMost ? new SeedList(addresses, IsOnlySelf: false) : null;
+        RenewAfter(DiscoveryTable.Period);
+        if (!_veto.OnRenewed(Elapsed, reachesMost) || !_wantsFlag) return;
+        _isProtected = true;
+        foreach (var acknowledge in _waiting) acknowledge();
+        _waiting.Clear();
+    }
+
+    // A registration expires only when this node has itself seen it unchanged for long enough.
+    private HashSet<string> ReadAddresses()
+    {
+        var addresses = new HashSet<string>();
+        foreach (var (node, row) in _table.Rows)
+        {
+            if (!_seen.TryGetValue(node, out var seen) || seen.RenewedAt != row.RenewedAt) _seen[node] = seen = (row.RenewedAt, Elapsed);
+            var isMember = Members.StateOf(world.IdOf(node)) is not (null or MemberState.Left);
+            if ((row.IsFlagged && isMember) || Elapsed - seen.SeenAt < Silence) addresses.Add(world.AddressOf(node));
+        }
+
+        return addresses;
+    }
+
+    private void After(TimeSpan delay, Action happen) =>
+        world.Timeline.After(delay, new SimEvent(EventKind.MembershipTimer, setup.Index, process.Life, default, happen));
+}

@@ -1,0 +1,41 @@
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Simulation.Nodes;
+
+namespace Swim.Simulation.Checkers;
+
+/// <summary>A pod that has the only copy of a job that it acknowledged is flagged in the discovery table, and stays a member.</summary>
+internal sealed class SoleCopiesAreFlaggedChecker : IChecker, IWatcher
+{
+    private readonly List<(SimNode Pod, WorkflowId Id)> _jobs = [];
+    private string? _violation;
+
+    public SoleCopiesAreFlaggedChecker(Simulator cluster) => cluster.Notices.Watch += (node, notice) =>
+    {
+        if (notice is not AcknowledgedWithoutCopies { Id: var id } || _jobs.Contains((cluster.Nodes[node], id))) return;
+        _jobs.Add((cluster.Nodes[node], id));
+        Look(cluster);
+    };
+
+    public string Name => "SoleCopiesAreFlagged";
+
+    public bool IsEventual => false;
+
+    public string? FindViolation(Simulator cluster) => _violation;
+
+    public void Look(Simulator cluster)
+    {
+        // No flag protects a pod that its platform terminates.
+        _jobs.RemoveAll(job => job.Pod.HasVanished || !HoldersOf(cluster, job.Id).SequenceEqual([job.Pod]));
+        foreach (var (pod, id) in _jobs)
+        {
+            if (!cluster.World.Discovery!.IsFlagged(pod.Index))
+                _violation ??= $"n{pod.Index} acknowledged {id} and has its only copy, but isn't flagged";
+            if (cluster.UpNodes.FirstOrDefault(node => node.Members!.StateOf(pod.Id) == MemberState.Left) is { } remover)
+                _violation ??= $"n{remover.Index} removed n{pod.Index}, which acknowledged {id} and has its only copy";
+        }
+    }
+
+    private static IEnumerable<SimNode> HoldersOf(Simulator cluster, WorkflowId id) =>
+        cluster.Nodes.Where(node => node.LastReplica?.Find(id) is not null);
+}
