@@ -2,6 +2,7 @@ using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Outside;
+using Swim.Simulation.Pods;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Workloads;
 
@@ -65,6 +66,8 @@ internal static class EverythingScenario
         ];
         model.AddRange(StartJobClients(recipe, work.Cluster, transcript));
         if (recipe.Has(Feature.Methods)) model.AddRange(StartMethods(recipe, work.Cluster, transcript));
+        if (recipe.Has(Feature.Discovery)) model.Add(DatabaseDiscovery.Start(work.Cluster));
+        if (recipe.Has(Feature.RetryStorm)) work.Cluster.OnFault += new RetryStorm(work.Cluster, transcript).OnFault;
         if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));
         if (recipe.Has(Feature.SmallMemory)) application.Fill(recipe.Draw("fill").Between(WorkFrom, recipe.HealAt - (15 * Second)));
         if (recipe.Has(Feature.ClockStep)) application.SetAlarm(WorkFrom);

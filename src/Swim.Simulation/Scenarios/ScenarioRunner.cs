@@ -34,6 +34,7 @@ public static class ScenarioRunner
         cluster.World.Replicas = plan.Replicas;
         cluster.World.WritersFull = plan.WritersFull;
         cluster.World.HasLongTurns = true;
+        cluster.World.ShedsLoad = true;
         cluster.World.TracesReplies = true;
         cluster.World.Sealing = plan.Sealing;
         cluster.World.HasShakyHistory = plan.Sealing is not null;
