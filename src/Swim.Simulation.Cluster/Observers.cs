@@ -54,6 +54,14 @@ internal interface IObserver
     {
     }
 
+    /// <summary>Some of a node's history files are about to be damaged.</summary>
+    void OnHistoryDamaged(int node) => OnDecayed(node);
+
+    /// <summary>An operator has replaced the future timestamps on a node's disk. The node is down.</summary>
+    void OnRestamped(int node)
+    {
+    }
+
     /// <summary>A worker begins an attempt.</summary>
     void OnAssigned(SimAttempt attempt)
     {
@@ -133,6 +141,12 @@ internal sealed class Observers : IObserver
 
     /// <inheritdoc/>
     public void OnDecayed(int node) => _all.ForEach(observer => observer.OnDecayed(node));
+
+    /// <inheritdoc/>
+    public void OnHistoryDamaged(int node) => _all.ForEach(observer => observer.OnHistoryDamaged(node));
+
+    /// <inheritdoc/>
+    public void OnRestamped(int node) => _all.ForEach(observer => observer.OnRestamped(node));
 
     /// <inheritdoc/>
     public void OnAssigned(SimAttempt attempt) => _all.ForEach(observer => observer.OnAssigned(attempt));

@@ -47,6 +47,12 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>What the node with that index puts on the wire for a message of its core. Only a liar changes it.</summary>
     public Func<int, PeerMessage, PeerMessage> OnWire { get; set; } = static (_, message) => message;
 
+    /// <summary>Returns a forged response for a request that is never to reach its node, or null. Only a saboteur sets it.</summary>
+    public Func<Command, Reply?> InterceptRequest { get; set; } = static _ => null;
+
+    /// <summary>Tells from a task's arguments whether it succeeds without running its handler. Only a saboteur sets it.</summary>
+    public Predicate<ReadOnlyMemory<byte>> SkipsHandler { get; set; } = static _ => false;
+
     /// <summary>True where turns of the state kernels take several inputs, as on a busy node. Their lengths come from the seed.</summary>
     public bool HasLongTurns { get; set; }
 

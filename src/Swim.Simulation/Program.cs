@@ -33,9 +33,11 @@ public static class Program
         if (line.Shrinks) return Shrink(line, line.Spec(line.First));
         var watch = Stopwatch.StartNew();
         var runs = RunAll(line);
-        if (runs.Count > 1) TextReport.WriteSum(Console.Out, runs, watch.Elapsed);
+        var isSabotage = runs[0].Sabotage is not null;
+        if (isSabotage) SabotageReport.WriteSum(Console.Out, runs);
+        else if (runs.Count > 1) TextReport.WriteSum(Console.Out, runs, watch.Elapsed);
         if (line.Json) Console.Out.WriteLine(JsonReport.Line(runs));
-        return runs.All(run => run.IsOk) ? 0 : 1;
+        return (isSabotage ? SabotageReport.Passes(runs) : runs.All(run => run.IsOk)) ? 0 : 1;
     }
 
     private static int Hunt(CommandLine line, TimeSpan time)
@@ -74,7 +76,8 @@ public static class Program
         foreach (var run in Partitioner.Create(specs, EnumerablePartitionerOptions.NoBuffering).AsParallel().AsOrdered()
             .WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(spec => RunOne(line, spec)))
         {
-            TextReport.Write(Console.Out, run);
+            if (run.Sabotage is null) TextReport.Write(Console.Out, run);
+            else SabotageReport.Write(Console.Out, run);
             runs.Add(run);
         }
 

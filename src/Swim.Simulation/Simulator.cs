@@ -1,7 +1,9 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Methods;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Pods;
@@ -12,6 +14,8 @@ namespace Swim.Simulation;
 /// <summary>A simulated cluster with its faults, its workers, and those who watch it.</summary>
 public sealed class Simulator : SimCluster
 {
+    private FaultEvidence? _evidence;
+
     /// <summary>
     /// A cluster of <paramref name="nodes"/> machines, none of which runs yet. With another <paramref name="shake"/> the network and the nodes
     /// meet other chances, while what was drawn for the run stays.
@@ -63,11 +67,17 @@ public sealed class Simulator : SimCluster
     /// <summary>The workers that serve workflow methods and their steps.</summary>
     internal List<SimWorker> MethodWorkers { get; } = [];
 
+    /// <summary>What those workers have seen; null if no workflow methods run.</summary>
+    internal MethodLedger? Methods { get; set; }
+
     /// <summary>Who must hold what: one for all checkers, since a ring takes long to make.</summary>
     internal Owners Owners { get; }
 
     /// <summary>The exceptions to promises that checkers have accepted so far.</summary>
     internal ExcuseCounts Excuses { get; } = new();
+
+    /// <summary>What the faults have done to each run. It needs <see cref="CollectEvidence"/>.</summary>
+    internal FaultEvidence Evidence => _evidence ?? throw new InvalidOperationException("This simulation collects no evidence.");
 
     internal List<IWatcher> Watchers { get; } = [];
 
@@ -107,12 +117,17 @@ public sealed class Simulator : SimCluster
         }
     }
 
+    /// <summary>Starts to record <see cref="Evidence"/>. Call it before any work is submitted.</summary>
+    internal void CollectEvidence() => _evidence ??= new FaultEvidence(this);
+
     internal void Inflict(Fault fault)
     {
         OnFault?.Invoke(fault);
+        _evidence?.Disruptions.Look(this);
         Faults.Add(fault);
         Skew += fault.Skew;
         fault.Befall(this);
+        _evidence?.Disruptions.Sample(isAfterFault: true);
     }
 
     private static NodeSetup[] SetupsOf(ulong seed, int nodes)

@@ -212,6 +212,9 @@ public sealed class SimNode : IReceiver
         });
     }
 
+    /// <summary>True if it has no seeds, and so starts a cluster of its own.</summary>
+    internal bool IsFounder => _setup.Seeds.Count == 0;
+
     /// <summary>Its next lives have these nodes as seeds.</summary>
     internal void UseSeeds(IEnumerable<int> seeds) => _setup = _setup with { Seeds = [.. seeds.Select(NodeSetup.AddressOf)] };
 
@@ -311,7 +314,7 @@ public sealed class SimNode : IReceiver
     /// <summary>Damages some of its history files, whether its process runs or not: a bit flips, or the file is gone.</summary>
     public void Rot(Prng prng)
     {
-        _world!.Observers.OnDecayed(Index);
+        _world!.Observers.OnHistoryDamaged(Index);
         var durable = _disk.Save().Files.Where(static file => HistoryFile.NumberOf(file.Key) is not null).Select(static file => file.Key);
         foreach (var name in durable.Intersect(_disk.List()).Where(_ => prng.Chance(500)).ToList())
         {
@@ -353,11 +356,14 @@ public sealed class SimNode : IReceiver
     {
         var askedAt = new TimeSpan(_world!.Timeline.Ticks);
         _world.Observers.OnAsked(command);
-        _process!.State.Ask(command, reply =>
+        if (_world.InterceptRequest(command) is { } forged) OnReply(forged);
+        else _process!.State.Ask(command, OnReply);
+
+        void OnReply(Reply reply)
         {
             _world.Observers.OnAnswered(command, askedAt, reply);
             onReply(reply);
-        });
+        }
     }
 
     void IReceiver.OnConnectionLost(int to) => _process!.Membership.OnConnectionLost(_world!.IdOf(to));

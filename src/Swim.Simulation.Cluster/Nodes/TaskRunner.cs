@@ -27,6 +27,7 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
     public void Start(StartTask task)
     {
         Invariant.Holds(!_running.ContainsKey(task.Attempt), "an attempt is started once in a life");
+        if (world.SkipsHandler(task.Arguments)) task = task with { Tool = "builtin:delay", Arguments = """{"ms":0}"""u8.ToArray() };
         world.Observers.OnTaskStarted(setup.Index, task);
         var running = new Running(task, clock.Now.WallMs);
         _running[task.Attempt] = running;

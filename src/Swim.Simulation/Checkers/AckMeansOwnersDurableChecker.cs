@@ -13,7 +13,6 @@ namespace Swim.Simulation.Checkers;
 internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IObserver
 {
     private readonly HashSet<WorkflowId> _ackedBySoleMember = [];
-    private readonly HashSet<WorkflowId> _answeredFromTombstone = [];
     private readonly Dictionary<WorkflowId, long> _writtenAloneTicks = [];
     private string? _violation;
 
@@ -39,14 +38,7 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     public void OnSent(int from, int to, PeerMessage message)
     {
         // What was deleted is answered from its tombstone, which the owners get and drop one by one.
-        if (message is ForwardAnswer { Reply: Submitted answer } && MayBeDeleted(answer)) return;
-        // The client may not have heard yet that it has expired.
-        if (message is ForwardAnswer { Reply: Submitted { Existing: true } repeat }
-            && work.Cluster.Nodes[from].Replica?.HasTombstone(repeat.Id) == true)
-        {
-            _answeredFromTombstone.Add(repeat.Id);
-            return;
-        }
+        if (message is ForwardAnswer { Reply: Submitted answer } && work.Cluster.Evidence.Deletions.WasDeleted(answer.Id)) return;
 
         if (message is ForwardAnswer { Reply: Submitted sole } && work.Cluster.Nodes[from].Replica?.Placement?.Map.Members.Length == 1)
             _ackedBySoleMember.Add(sole.Id);
@@ -56,14 +48,9 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
 
     // Such an answer was judged when it was sent. A second member may have come before the client has heard it.
     private bool WasEarly(Submission submission) =>
-        submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id) && !_answeredFromTombstone.Contains(submission.Id)
-        && !WasWrittenAlone(submission);
+        submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id) && !WasWrittenAlone(submission);
 
     // The last member answers in the turn of its write, and one that has left may return while that answer waits for the disk.
     private bool WasWrittenAlone(Submission submission) =>
         _writtenAloneTicks.TryGetValue(submission.Id, out var ticks) && submission.AckedTicks - ticks < TimeSpan.TicksPerSecond;
-
-    private bool MayBeDeleted(Submitted answer) => work.Find(answer.Id) is null
-        ? answer.Existing
-        : work.Submissions.Any(one => one.Id == answer.Id && (one.DeleteAsked || one.IsGone));
 }

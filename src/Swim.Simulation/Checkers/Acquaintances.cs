@@ -10,12 +10,14 @@ internal sealed class Acquaintances : IWatcher
     private readonly SortedDictionary<int, HashSet<NodeId>> _met = [];
 
     // A sole pod is a whole cluster before its successor comes, and so is a founder.
+    private readonly HashSet<int> _founders = [];
     private bool _startsAlone;
 
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
-        _startsAlone = cluster.Service.Count == 1 || cluster.Faults.Exists(static fault => fault is SeedsFault);
+        _startsAlone = cluster.Service.Count == 1;
+        _founders.UnionWith(cluster.Nodes.Where(static node => node.IsFounder).Select(static node => node.Index));
         foreach (var node in cluster.UpNodes)
         {
             if (node.Members is not { } members) continue;
@@ -29,5 +31,5 @@ internal sealed class Acquaintances : IWatcher
     /// them from the rest are a cluster of their own until they hear of it.
     /// </summary>
     public bool Met(int node, SimNode other) =>
-        !_met.TryGetValue(node, out var met) || (met.Count < 2 && !_startsAlone) || met.Contains(other.Id);
+        !_met.TryGetValue(node, out var met) || (met.Count < 2 && !_startsAlone && !_founders.Contains(node)) || met.Contains(other.Id);
 }

@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Simulation.Backups;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Workloads;
@@ -14,7 +15,7 @@ namespace Swim.Simulation.Checkers;
 /// A backup comes about, and is restored into a cluster of its own. That one has every workflow acknowledged before the first pass ended, and
 /// starts no task while nodes join it. After the resume each workflow ends as it must, and no task runs that had succeeded before the backup.
 /// </summary>
-internal sealed class BackupRestoresChecker(Workload work, BackupClient client) : IChecker, IObserver, IWatcher
+internal sealed class BackupRestoresChecker(Workload work, BackupClient client) : IChecker, IWatcher
 {
     private static readonly TimeSpan Paused = TimeSpan.FromSeconds(15);
 
@@ -22,7 +23,6 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
     private static readonly TimeSpan Within = TimeSpan.FromMinutes(12);
 
     private readonly Dictionary<(WorkflowId Workflow, int Task), long> _succeededTicks = [];
-    private readonly HashSet<WorkflowId> _deleted = [];
     private string? _violation;
     private bool _isJudged;
     private long _lastAwayTicks;
@@ -32,12 +32,6 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
 
     /// <inheritdoc/>
     public bool IsEventual => true;
-
-    /// <inheritdoc/>
-    public void OnWriting(int node, Cell cell, Now now)
-    {
-        if (cell.Key.Kind == CellKind.Tombstone && client.Last is not { IsWhole: true }) _deleted.Add(cell.Key.Workflow);
-    }
 
     /// <inheritdoc/>
     public void Look(Simulator cluster)
@@ -78,7 +72,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
             return null;
         foreach (var owner in cluster.Owners.Of(run.Id))
         {
-            if (Owners.Cells(owner, run.Id) is { } cells && (cells.IsPaused || OutputsAreRightChecker.LackedMemory(work, cells))) continue;
+            if (Owners.Cells(owner, run.Id)?.IsPaused == true || OutputsAreRightChecker.LackedMemory(work, run.Id)) continue;
             if (Owners.State(owner, run.Id) is not { } state || !state.Outcome.IsTerminal()) return $"{run.Id} has not ended on the new n{owner.Index}";
             foreach (var (task, expected) in run.Expected.Tasks.Index())
             {
@@ -100,16 +94,15 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         // Nothing is to expire before it has been judged.
         cluster.World.Forgetting = new();
         // The second pass goes by timestamps. With wrong clocks, only what the manual promises is left.
-        var promisedTicks = old.Faults.Exists(static fault => fault is WrongClocksFault or ClockStepFault)
+        var promisedTicks = old.Evidence.Disruptions.AffectedAnyNode(TimeSpan.Zero, new(backup.FirstPassTicks!.Value), Disruption.ClockJump)
             ? backup.BegunTicks
             : backup.FirstPassTicks;
-        var kept = work.Acked.Where(run => !_deleted.Contains(run.Id)).ToList();
+        var kept = work.Acked.ToList();
         var promised = kept.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= promisedTicks).ToList();
         foreach (var node in cluster.Nodes) cluster.StartNode(node.Index, node.Index == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, Paused / 3));
         var methods = new MethodLedger(cluster, old.MethodWorkers.Count);
         cluster.RunFor(Paused);
-        if (promised.Find(run => cluster.Owners.Of(run.Id)
-            .Any(owner => Owners.State(owner, run.Id) is null && !owner.Replica!.HasTombstone(run.Id))) is { } lost)
+        if (promised.Find(run => cluster.Owners.Of(run.Id).Any(owner => Owners.State(owner, run.Id) is null)) is { } lost)
             return $"{lost.Id} was acked before the first pass ended, and an owner in the restored cluster lacks it";
         foreach (var run in kept.Where(run => run.Acked < AckLevel.K && run.AckedTicks <= backup.BegunTicks))
         {
@@ -123,7 +116,6 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         if (restored.Ask(new ResumeClusterCommand(), prng.Next(cluster.Nodes.Count)) is var reply && reply is not ClusterResumed { WasPaused: true })
             return $"the resume was answered with {reply}";
 
-        promised.RemoveAll(run => cluster.UpNodes.Any(node => node.Replica!.HasTombstone(run.Id)));
         string? Open() => promised.Select(run => WhyNotEnded(cluster, run)).FirstOrDefault(static why => why is not null);
         if (!cluster.RunUntil(() => Open() is null, Within)) return Open();
 

@@ -38,8 +38,8 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
         if (_violation is not null) return;
         foreach (var node in cluster.UpNodes)
         {
-            foreach (var tombstone in node.Replica!.Held.SelectMany(static bucket => bucket.Forgotten.Tombstones)) _collected.Add(tombstone.Cell.Key.Workflow);
-            _collected.UnionWith(node.Replica.Held.Where(static bucket => bucket.Forgotten.Aside.Count > 0).SelectMany(RemnantsOf));
+            var buckets = node.Replica!.Internals().Store.Buckets;
+            _collected.UnionWith(buckets.Where(static bucket => bucket.Forgotten.Aside.Count > 0).SelectMany(RemnantsOf));
         }
 
         foreach (var node in cluster.UpNodes)
@@ -76,7 +76,8 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
     private IEnumerable<WorkflowId> RemnantsOf(Bucket bucket) =>
         from cells in bucket.Forgotten.Aside.GroupBy(static cell => cell.Key.Workflow)
         where cells.All(static cell => cell.Key.Kind != CellKind.Definition)
-        where DiskLosses.Of(cluster).AnySince(0) && cluster.Excuses.Use(Excuse.AllCopiesLost, cells.Key)
+        where cluster.Evidence.Writes.SubmissionsOf(cells.Key).Any(static write => write.LostDisks.Count > 0)
+        where cluster.Excuses.Use(Excuse.AllCopiesLost, cells.Key)
         select cells.Key;
 
     private void Take(DeltaFrame frame)
@@ -99,7 +100,7 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
         {
             if (!bucket.Context.Contains(dot) || _collected.Contains(cell.Key.Workflow)) continue;
             var held = bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey);
-            if (held is null || held.CompareTo(cell) < 0)
+            if (held?.CompareTo(cell) is null or < 0 && !cluster.Evidence.ExcusesRestamped(cell) && !cluster.Evidence.ExcusesRestamped(held))
                 _violation ??= $"n{node.Index} has seen write {dot} of bucket {bucket.Number} and lacks its {cell.Key.Kind} cell of {cell.Key.Workflow}";
         }
     }

@@ -76,7 +76,8 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         {
             var owner = work.Cluster.World.IndexOf(home);
             var (log, former) = (_logs.GetValueOrDefault((owner, bucket)), _former.GetValueOrDefault((owner, bucket)));
-            if (cells.Values.FirstOrDefault(cell => !Holds(log, cell) && !Holds(former, cell) && !IsForgotten(cell)) is { Key: var key })
+            var missing = cells.Values.Where(cell => !Holds(log, cell) && !Holds(former, cell) && !IsForgotten(cell));
+            if (missing.FirstOrDefault(cell => !work.Cluster.Evidence.ExcusesRestamped(cell)) is { Key: var key })
                 _violation ??= $"n{node} dropped bucket {bucket}, and n{owner}, who owns it, lacks a {key.Kind} cell of {key.Workflow}";
         }
     }

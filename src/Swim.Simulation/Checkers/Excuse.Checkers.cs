@@ -1,3 +1,5 @@
+using Swim.Core.Replication;
+
 namespace Swim.Simulation.Checkers;
 
 // These are the excuses of the checkers that look inside the nodes.
@@ -11,6 +13,9 @@ internal sealed partial record Excuse
 
     public static Excuse RanAgainAtTakeover { get; } = new(nameof(RanAgainAtTakeover), "docs/reference/guarantees.md",
         "When a node stops responding, its tasks restart on other nodes and may run twice.");
+
+    public static Excuse OtherSideContinues { get; } = new(nameof(OtherSideContinues), "docs/reference/guarantees.md",
+        "A node that hasn't yet received a cancellation or deletion continues the workflow, and may report it as running.");
 
     public static Excuse TwoSetsOfVoters { get; } = new(nameof(TwoSetsOfVoters), "docs/reference/guarantees.md",
         "With a few exceptions, two attempts of a task don't overlap as long as clocks differ by less than 500 ms.");

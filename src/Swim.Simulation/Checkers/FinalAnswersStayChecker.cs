@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Network;
 using Swim.Simulation.Workloads;
@@ -22,6 +23,11 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
     /// <inheritdoc/>
     public bool IsEventual => true;
 
+    /// <summary>The disruptions that let two nodes decide differently.</summary>
+    /// <remarks>A frozen node is taken for dead, and its tasks run again. That matters only if two attempts can end differently.</remarks>
+    public Disruption MergeCauses { get; init; } = Disruption.AnyFault & ~(Disruption.Latency | Disruption.RingChange)
+        & ~(work.ResultsDependOnExecutor ? Disruption.None : Disruption.Stall);
+
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => FindChange(work.Seen.Select(static seen => seen.View));
 
@@ -29,12 +35,12 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
     public string? FindChange(IEnumerable<WorkflowView> answers)
     {
         var acked = work.Acked.Select(static submission => submission.Id).ToHashSet();
-        var mayMerge = work.Cluster.Faults.Exists(Divides);
         foreach (var shown in answers.Where(view => view.State.IsTerminal() && acked.Contains(view.Id)).GroupBy(static view => view.Id))
         {
             var owner = work.Cluster.Owners.Of(shown.Key).FirstOrDefault(static node => node.IsUp)?.Replica;
             if (owner?.Peek(shown.Key) is not { } stands) continue;
             var cells = owner.Find(shown.Key)!;
+            var mayMerge = work.Cluster.Evidence.WasDisrupted(shown.Key, MergeCauses);
             var change = shown.Select(view => Compare(view, stands, cells, mayMerge) is { } wrong && !MayBeLost(view) ? wrong : null)
                 .FirstOrDefault(static wrong => wrong is not null);
             if (change is not null) return change;
@@ -44,17 +50,8 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
     }
 
     private bool MayBeLost(WorkflowView shown) => shown.Durable < AckLevel.K
-        && work.Cluster.Faults.Exists(static fault => fault is WipeFault or RestoreFault or DecayFault or LoseMachineFault or LosePodFault)
+        && work.Cluster.Evidence.LostWrites(shown.Id)
         && work.Cluster.Excuses.Use(Excuse.EffectLostWithDisk, shown.Id);
-
-    // A node that is frozen for long is taken for dead, and its tasks run again. That changes nothing where they give the same each time.
-    private bool Divides(Fault fault) => fault switch
-    {
-        AbsentFault or JoinFault or WeightFault or SlowDiskFault or MendFault or CutFault { OnlyPackets: true } => false,
-        WeatherFault { Conditions.LostPerMille: 0, Manner: StreamManner.Breaks } => false,
-        PauseFault or SlowLoopFault => work.ResultsDependOnExecutor,
-        _ => true,
-    };
 
     private string? Compare(WorkflowView shown, WorkflowView stands, WorkflowCells cells, bool mayMerge)
     {

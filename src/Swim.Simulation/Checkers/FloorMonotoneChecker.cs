@@ -4,7 +4,7 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>No bucket's floor falls on a home owner, restarts included once it was on the disk that it still has; none is younger than now less the grace.</summary>
-internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
+internal sealed class FloorMonotoneChecker(Simulator simulator) : IChecker, IObserver, IWatcher
 {
     private const long SkewMs = 100;
     private readonly Dictionary<(int Node, int Bucket), HlcTimestamp> _seen = [];
@@ -31,6 +31,15 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
     }
 
     /// <inheritdoc/>
+    public void OnRestamped(int node)
+    {
+        foreach (var (key, floor) in _seen.Where(seen => seen.Key.Node == node).ToList())
+        {
+            if (floor.PhysicalMs >= simulator.TrueMs && simulator.Excuses.Use(Excuse.Restamped, key)) _seen.Remove(key);
+        }
+    }
+
+    /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup)
     {
         foreach (var key in _seen.Keys.Where(key => key.Node == node).ToList()) _seen.Remove(key);
@@ -43,7 +52,7 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
         _owners ??= cluster.Owners;
         // A node that gives a bucket away gives its floor away too.
         foreach (var key in _seen.Keys.Where(key => !_owners.IsHome(cluster.Nodes[key.Node], key.Bucket)).ToList()) _seen.Remove(key);
-        foreach (var node in cluster.UpNodes.Where(DiskLosses.Of(cluster).IsDurable))
+        foreach (var node in cluster.UpNodes.Where(cluster.Evidence.Disks.IsSynced))
         {
             foreach (var bucket in node.Replica!.Held.Where(bucket => _owners.IsHome(node, bucket.Number)))
             {

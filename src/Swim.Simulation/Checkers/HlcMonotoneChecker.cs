@@ -7,11 +7,11 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>
-/// The stamps of a node's own writes rise from record to record: within a life (<c>HlcMonotone</c>), and over a restart above all that an earlier life had
-/// on its disk and so may have handed out (<c>HlcRestartMonotone</c>). The claim of a majority bears the stamp under which its votes were asked for, and is
+/// The stamps of a node's own writes rise from record to record: within a life, and over a restart above all that an earlier life had
+/// on its disk and so may have handed out. The claim of a majority bears the stamp under which its votes were asked for, and is
 /// written when they are won: that one was given out in this life and stands in one claim only.
 /// </summary>
-internal sealed class HlcMonotoneChecker(Workload work, bool isOverRestarts) : IChecker, IObserver
+internal sealed class HlcMonotoneChecker(Workload work) : IChecker, IObserver
 {
     private readonly SortedDictionary<int, HlcTimestamp> _last = [];
     private readonly SortedDictionary<int, HlcTimestamp> _before = [];
@@ -21,7 +21,7 @@ internal sealed class HlcMonotoneChecker(Workload work, bool isOverRestarts) : I
     private string? _violation;
 
     /// <inheritdoc/>
-    public string Name => isOverRestarts ? "HlcRestartMonotone" : "HlcMonotone";
+    public string Name => "HlcMonotone";
 
     /// <inheritdoc/>
     public bool IsEventual => false;
@@ -33,7 +33,14 @@ internal sealed class HlcMonotoneChecker(Workload work, bool isOverRestarts) : I
     public void OnRecovered(int node, long position)
     {
         _undurable[node] = new Queue<HlcTimestamp>();
-        _before[node] = _last[node] = isOverRestarts ? _durable.GetValueOrDefault(node) : default;
+        _before[node] = _last[node] = _durable.GetValueOrDefault(node);
+    }
+
+    /// <inheritdoc/>
+    public void OnRestamped(int node)
+    {
+        var now = HlcTimestamp.From(work.Cluster.TrueMs, 0);
+        if (_durable.GetValueOrDefault(node) > now && work.Cluster.Excuses.Use(Excuse.Restamped, node)) _durable[node] = now;
     }
 
     /// <inheritdoc/>

@@ -11,9 +11,9 @@ internal static class Holders
     /// <summary>
     /// True when two machines have the submission or its tombstone, in their memory or, where they are down, on their disks. One is enough where the cluster of
     /// who answers has no other member: not even one that is down, cut off, or on its way in.
-    /// One that is excused counts if its former disk had it.
+    /// A machine also counts if it had the submission on a disk that it has lost since that time.
     /// </summary>
-    public static bool HaveTwo(Simulator cluster, WorkflowId run, Func<int, bool> isExcused, Func<SimNode, bool> isMember)
+    public static bool HaveTwo(Simulator cluster, WorkflowId run, TimeSpan lostSince, Func<SimNode, bool> isMember)
     {
         var members = cluster.Nodes.Count(node => node is { HasLeft: false, IsLeaving: false, IsAbsent: false } && isMember(node));
         var needed = Math.Min(Math.Min(2, cluster.Replicas), members);
@@ -21,7 +21,8 @@ internal static class Holders
         return cluster.Nodes.Count(node => (!node.HasLeft && Has(node.LastReplica, run)) || Had(node.Index)) >= needed
             && cluster.Excuses.Use(Excuse.CopyLostBeforeAnswer, run);
 
-        bool Had(int node) => isExcused(node) && DiskLosses.Of(cluster).WasOnFormerDisk(node, run);
+        bool Had(int node) => cluster.Evidence.Disks.WasLostSince(node, lostSince)
+            && cluster.Evidence.Writes.SubmissionsOf(run).Any(write => write.LostDisks.Contains(node));
     }
 
     private static bool Has(ReplicaCore? replica, WorkflowId run) => replica is not null && (replica.Find(run)?.Submission is not null || replica.HasTombstone(run));

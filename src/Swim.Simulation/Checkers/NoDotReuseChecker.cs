@@ -40,7 +40,8 @@ internal sealed class NoDotReuseChecker(Simulator cluster) : IChecker, IObserver
         {
             var write = (frame.Bucket, cell.Dot);
             if (_writes.TryAdd(write, cell.Digest)) continue;
-            if (_writes[write] != cell.Digest) _violation ??= $"n{from} sent another write under dot {cell.Dot} of bucket {frame.Bucket}";
+            if (_writes[write] != cell.Digest && !cluster.Evidence.ExcusesRestamped(cell))
+                _violation ??= $"n{from} sent another write under dot {cell.Dot} of bucket {frame.Bucket}";
         }
     }
 }

@@ -23,8 +23,6 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     // It holds the time of the last look before each write, since stamps from wrong clocks do not tell the order.
     private readonly Dictionary<(WorkflowId Workflow, Dot Dot), long> _writtenTicks = [];
     private long _lookTicks;
-    private bool _hasTwoClusters;
-    private bool _keepsUnreadable;
     private Owners? _owners;
     private string? _violation;
 
@@ -54,15 +52,13 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     public void Look(Simulator cluster)
     {
         _owners ??= cluster.Owners;
-        _hasTwoClusters = cluster.Faults.Exists(static fault => fault is SeedsFault);
-        _keepsUnreadable = cluster.Nodes.Count == 1 && cluster.Faults.Exists(static fault => fault is RotFault);
         _lookTicks = cluster.Timeline.Ticks;
-        foreach (var node in cluster.UpNodes.Where(DiskLosses.Of(cluster).IsDurable)) Look(node, cluster.Timeline.Ticks, cluster.Excuses);
+        foreach (var node in cluster.UpNodes.Where(cluster.Evidence.Disks.IsSynced)) Look(node, cluster);
     }
 
-    private void Look(SimNode node, long ticks, ExcuseCounts excuses)
+    private void Look(SimNode node, Simulator cluster)
     {
-        var replica = node.Replica!;
+        var (replica, ticks, excuses) = (node.Replica!, cluster.Timeline.Ticks, cluster.Excuses);
         foreach (var bucket in replica.Held.Where(bucket => _owners!.IsHome(node, bucket.Number)))
         {
             foreach (var (tombstone, _) in bucket.Forgotten.Tombstones)
@@ -73,16 +69,16 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
                 // A key that has become free may be used again, and another cluster may have used it before the two joined.
                 if (_buried.TryGetValue((node.Index, workflow.Id), out var buried)
                     && workflow.All.Any(cell => cell.Timestamp < buried.Stamp && WrittenTicks(cell) < buried.SinceTicks
-                        && !(_hasTwoClusters && buried.Members?.Find(cell.Node) is null))
-                    && !(MayBeUnreadable(replica, workflow) && excuses.Use(Excuse.DeletedRunIsUnreadable, workflow.Id)))
+                        && buried.Members?.Find(cell.Node) is not null)
+                    && !(MayBeUnreadable(node, workflow) && excuses.Use(Excuse.DeletedRunIsUnreadable, workflow.Id)))
                     _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }
     }
 
     // Checkers see into a damaged pack, which a replay has to leave in the index. The node itself only has what it can load.
-    private bool MayBeUnreadable(ReplicaCore replica, WorkflowCells workflow) =>
-        _keepsUnreadable && replica.FindInMemory(workflow.Bucket)!.Find(workflow.Id) is null;
+    private static bool MayBeUnreadable(SimNode node, WorkflowCells workflow) =>
+        node.RottenFiles.Any() && node.Replica!.FindInMemory(workflow.Bucket)!.Find(workflow.Id) is null;
 
     private long WrittenTicks(Cell cell) => _writtenTicks.GetValueOrDefault((cell.Key.Workflow, cell.Dot));
 }

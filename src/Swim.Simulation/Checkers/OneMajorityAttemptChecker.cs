@@ -2,12 +2,14 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
+using Swim.Simulation.Evidence;
+using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
 /// <summary>
-/// No two nodes run a majority's task, of one generation, at the same moment of true time, whatever their clocks show. A process that
+/// No two nodes or workers run the same generation of a majority task at the same moment of true time. A process that
 /// stands still runs nothing; it has the moment in which it goes on to stop what it may no longer run.
 /// </summary>
 internal sealed class OneMajorityAttemptChecker(Workload work) : IChecker, IObserver, IWatcher
@@ -55,12 +57,28 @@ internal sealed class OneMajorityAttemptChecker(Workload work) : IChecker, IObse
         foreach (var runs in _running.Values.Where(static runs => runs.Count > 1)) Judge(runs);
     }
 
+    /// <inheritdoc/>
+    public void OnAssigned(SimAttempt attempt)
+    {
+        if (work.Find(attempt.Id.Workflow) is not { IsMajority: true }) return;
+        var others = work.Cluster.Workers.SelectMany(static worker => worker.Running).Where(other => other != attempt);
+        var same = others.Where(other => (other.Id.Workflow, other.Id.Task) == (attempt.Id.Workflow, attempt.Id.Task));
+        if (same.FirstOrDefault(other => !MayOverlap(other.Id, attempt.Id)) is { } running)
+            _violation ??= $"{attempt.Id} begins at {work.Cluster.Elapsed}, while attempt {running.Id.Attempt} runs";
+    }
+
+    private bool MayOverlap(AttemptId one, AttemptId other) => _voters.MayOverlap(one, other)
+        || ((HadWrongClock(one) || HadWrongClock(other)) && work.Cluster.Excuses.Use(Excuse.ClocksTooFarApart, (one.Workflow, one.Task)));
+
+    private bool HadWrongClock(AttemptId attempt) =>
+        work.Cluster.Evidence.WasDisrupted(attempt, work.Cluster.Elapsed, Disruption.ClockJump);
+
     private void Judge(Run one, Run other)
     {
         var cluster = work.Cluster;
         var isSuspended = cluster.Nodes[one.Node].IsPaused || cluster.Nodes[other.Node].IsPaused;
         if (isSuspended && cluster.Excuses.Use(Excuse.SuspendedAttempt, (one.Attempt, other.Attempt))) return;
-        if (_voters.MayOverlap(one.Attempt, other.Attempt)) return;
+        if (MayOverlap(one.Attempt, other.Attempt)) return;
         _violation ??= $"task {one.Attempt.Task} of {one.Attempt.Workflow} runs at {cluster.Elapsed} as attempt {one.Attempt.Attempt}"
             + $" on n{one.Node} and as attempt {other.Attempt.Attempt} on n{other.Node}";
     }

@@ -26,6 +26,8 @@ internal sealed class OneWorkflowPerKeyChecker(Workload work) : IChecker
             .FirstOrDefault(static violation => violation is not null);
     }
 
+    private bool IsGone(WorkflowId run) => work.Cluster.Evidence.Deletions.WasDeleted(run) || work.Cluster.Evidence.LostAllCopies(run);
+
     private string? FindIn(IGrouping<string, Submission> rivals)
     {
         var ids = rivals.Select(static submission => submission.Id).Distinct().ToList();
@@ -41,7 +43,7 @@ internal sealed class OneWorkflowPerKeyChecker(Workload work) : IChecker
                 var isOpen = id != holder && !run.Outcome.IsTerminal();
                 if (isOpen) return $"{id} has lost {rivals.Key} and still runs on n{owner.Index}";
                 // The workflow to which it has lost the key may have expired since.
-                if (work.Submissions.Any(other => other.Key == rivals.Key && other.IsGone)) continue;
+                if (work.Submissions.Any(other => other.Key == rivals.Key && IsGone(other.Id))) continue;
                 if (id == holder && run.Outcome == WorkflowState.Cancelled && !rivals.Any(its => its.Id == id && its.CancelAsked))
                     return $"{id} has {rivals.Key} and was cancelled on n{owner.Index}";
             }

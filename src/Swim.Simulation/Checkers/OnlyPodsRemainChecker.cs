@@ -1,4 +1,5 @@
 using Swim.Core.Membership;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 
@@ -26,10 +27,10 @@ internal sealed class OnlyPodsRemainChecker(Workload work) : IChecker
                 return $"n{pod.Index} holds {other.Meta.Name} for {other.State}, which is no pod";
         }
 
-        // Where all pods may have been down, giving up is no sign of a refusal.
-        if (cluster.Faults.Exists(static fault =>
-            fault is not (RolloutFault or DeletePodsFault or AddPodFault or LosePodFault or SplitPodsFault)))
-            return null;
-        return work.Submissions.FirstOrDefault(static one => one.IsGivenUp) is { } refused ? $"nobody took {refused.Id}" : null;
+        return work.Submissions.FirstOrDefault(one => one.IsGivenUp && !MayGiveUp(one)) is { } refused ? $"nobody took {refused.Id}" : null;
     }
+
+    // The pod scenarios always leave a pod that can accept work, whereas 'everything' may not.
+    private bool MayGiveUp(Submission submission) => work.HasOtherClients && work.Cluster.Evidence.Disruptions.AffectedAnyNode(
+        submission.At, work.Cluster.HealedAt, ~(Disruption.Leave | Disruption.RingChange));
 }

@@ -11,10 +11,12 @@ namespace Swim.Simulation.Checkers;
 /// <summary>
 /// Where an end of a task takes the place of another on a node, within a generation and a life, it succeeded and the other did not, or it was
 /// committed earlier; one that gave the workflow away meanwhile begins anew. A generation ends only where the workflow asked for that. Looked at in steps.
+/// A finished task therefore stays finished, and a success stays a success.
 /// </summary>
 internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IObserver, IWatcher
 {
     private readonly SortedDictionary<(int Node, WorkflowId Run, int Task), (WorkflowCells Life, TaskStatus Status)> _ends = [];
+    private readonly Dictionary<(int Node, WorkflowId Run, int Task), int> _generations = [];
     private readonly ChangedRuns _changed = new(work);
     private readonly HashSet<(WorkflowId Run, int Task)> _retried = [];
     private string? _violation;
@@ -51,7 +53,10 @@ internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IObse
                     || _retried.Contains((cells.Id, task)), before.Status, status)
                     is { } wrong)
                 _violation ??= $"task {task} of {cells.Id} {wrong} on n{node.Index}";
+            if (ReferenceEquals(before.Life, cells) && status.Generation < _generations[key])
+                _violation ??= $"task {task} of {cells.Id} went back to generation {status.Generation} on n{node.Index}";
             if (status.State.IsTerminal()) _ends[key] = (cells, status);
+            _generations[key] = status.Generation;
         }
     }
 

@@ -28,15 +28,13 @@ internal sealed class OutputsAreRightChecker(Workload work) : IChecker
         return work.Acked.Select(CheckHeld).FirstOrDefault(violation => violation is not null);
     }
 
-    /// <summary>True if a task of the workflow has failed for lack of memory.</summary>
-    public static bool LackedMemory(Workload work, WorkflowCells cells) =>
-        cells.All.Any(static cell => cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough })
-        && work.Cluster.Excuses.Use(Excuse.TaskLackedMemory, cells.Id);
+    /// <summary>True if a task of the workflow has failed because a node really lacked memory.</summary>
+    public static bool LackedMemory(Workload work, WorkflowId run) =>
+        work.Cluster.Evidence.LackedMemory(run) && work.Cluster.Excuses.Use(Excuse.TaskLackedMemory, run);
 
     private string? Check(Submission submission, WorkflowView view)
     {
-        var lackedMemory = view.Tasks.Any(static task => task.Failure?.Code == MemoryShares.NotEnough);
-        if (lackedMemory && work.Cluster.Excuses.Use(Excuse.TaskLackedMemory, view.Id)) return null;
+        if (LackedMemory(work, view.Id)) return null;
         for (var task = 0; task < submission.Expected.Tasks.Count; task++)
         {
             var shown = view.Tasks[task];
@@ -51,7 +49,7 @@ internal sealed class OutputsAreRightChecker(Workload work) : IChecker
         var owner = _owners!.Of(submission.Id).First();
         if (Owners.State(owner, submission.Id) is not { } state) return null;
         var cells = Owners.Cells(owner, submission.Id)!;
-        if (LackedMemory(work, cells)) return null;
+        if (LackedMemory(work, cells.Id)) return null;
         for (var task = 0; task < submission.Expected.Tasks.Count; task++)
         {
             if (Contradiction(submission, task, state[task], cells.ResultOf(task) ?? default) is { } wrong) return wrong + $" on n{owner.Index}{CodeOf(cells, task)}";

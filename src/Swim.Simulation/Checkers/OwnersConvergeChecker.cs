@@ -1,6 +1,8 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Simulation.Checkers;
 
-/// <summary>After the heal all home owners of each bucket hold equal canonical bytes: equal digests.</summary>
+/// <summary>After the heal all home owners of each bucket hold the same cells, which include those of any other node.</summary>
 internal sealed class OwnersConvergeChecker : IChecker
 {
     private Owners? _owners;
@@ -20,8 +22,19 @@ internal sealed class OwnersConvergeChecker : IChecker
             var digests = _owners.Of(bucket).Select(owner => (owner.Index, Digest: owner.Replica?.DigestOf(bucket) ?? 0)).ToList();
             var other = digests.FindIndex(owner => owner.Digest != digests[0].Digest);
             if (other >= 0) return $"n{digests[0].Index} and n{digests[other].Index} hold different cells of bucket {bucket}";
+            if (bucket != Buckets.System && FindCellLeftBehind(cluster, bucket) is { } missing) return missing;
         }
 
         return null;
     }
+
+    private static string? FindCellLeftBehind(Simulator cluster, int bucket) => (
+        from holder in cluster.UpNodes
+        where holder.Replica!.DigestOf(bucket) != 0 && !cluster.Owners.IsHome(holder, bucket)
+        from owner in cluster.Owners.Of(bucket)
+        where owner.IsUp && owner.Replica!.DigestOf(bucket) != holder.Replica!.DigestOf(bucket)
+        from cell in holder.Replica!.Held.First(held => held.Number == bucket).Cells
+        where !owner.Replica!.HasTombstone(cell.Key.Workflow)
+        where owner.Replica!.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) is null or < 0
+        select $"n{owner.Index} lacks a {cell.Key.Kind} cell of {cell.Key.Workflow} that n{holder.Index} holds").FirstOrDefault();
 }

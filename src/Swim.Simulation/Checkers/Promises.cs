@@ -20,17 +20,16 @@ internal static class Promises
         new FullViewChecker(),
         new EqualViewsChecker(),
         new AllPlanChecker(),
-        new AckedSurvivesCrashChecker(work),
+        new NoLiveLossChecker(work),
+        new AcknowledgedChangesHoldChecker(work.Cluster),
         new EventuallyTerminalChecker(work),
         new OneVisibleResultChecker(work),
         new OutputsAreRightChecker(work),
         new OneWorkflowPerKeyChecker(work),
         new OwnersConvergeChecker(),
-        new HandoffChecker(),
         new NoStateOnExOwnersChecker(),
         new DropsOnlyWhatOwnersHoldChecker(work),
         new NewOwnersAskFirstChecker(work),
-        new TerminalStickyChecker(work),
         new OutcomeMovesUpOnlyChecker(work),
         new FinalAnswersStayChecker(work),
         new InputsAreWinnersOrFlaggedChecker(work),
@@ -47,8 +46,7 @@ internal static class Promises
         new BackpressureBoundedChecker(),
         new OneMajorityAttemptChecker(work),
         new MajorityClaimOnMostChecker(work),
-        new HlcMonotoneChecker(work, isOverRestarts: false),
-        new HlcMonotoneChecker(work, isOverRestarts: true),
+        new HlcMonotoneChecker(work),
         new AnyNodeAnswersChecker(work),
     ] : [];
 
@@ -99,12 +97,11 @@ internal static class Promises
         new EqualViewsChecker(),
         new NoResurrectionChecker(),
         new NoLiveLossChecker(work),
-        new FloorMonotoneChecker(),
+        new FloorMonotoneChecker(work.Cluster),
         new MetadataBoundedChecker(work),
-        new TerminalStickyChecker(work),
+        new OutcomeMovesUpOnlyChecker(work),
         new DepsSatisfiedChecker(work),
         new OwnersConvergeChecker(),
-        new HandoffChecker(),
         new NoDotReuseChecker(work.Cluster),
         new SeenOnlyAfterDurableChecker(),
         new ReplayMatchesMemoryChecker(work.Cluster),
@@ -135,11 +132,9 @@ internal static class Promises
     {
         var bank = new Bank(work);
         work.Cluster.World.Observers.Add(bank);
-        return
-        [
-            new RefundsAreRightChecker(work.Cluster, bank), new RollbacksAreJustChecker(work.Cluster),
-            new BalancedOrReportedChecker(work, bank),
-        ];
+        var balance = new BalancedOrReportedChecker(work, bank);
+        work.Cluster.Evidence.Deletions.Deleting += balance.OnDeleting;
+        return [new RefundsAreRightChecker(work.Cluster, bank), new RollbacksAreJustChecker(work.Cluster), balance];
     }
 
     /// <summary>Those of workflow methods.</summary>

@@ -15,7 +15,6 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     private readonly HashSet<(int Node, int Bucket, Dot Dot)> _passedOver = [];
     private readonly Dictionary<int, HashSet<(int Bucket, Dot Dot)>> _appended = [];
     private Simulator? _cluster;
-    private bool _mixesUses;
     private string? _violation;
 
     /// <inheritdoc/>
@@ -28,11 +27,7 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void Look(Simulator cluster)
-    {
-        _cluster = cluster;
-        _mixesUses = cluster.Skew > cluster.World.Forgetting.Grace || cluster.Faults.Exists(static fault => fault is RestoreFault);
-    }
+    public void Look(Simulator cluster) => _cluster = cluster;
 
     /// <inheritdoc/>
     public void OnRecovered(int node, long position)
@@ -55,19 +50,19 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
         foreach (var frame in frames.Where(static frame => frame.Context is not null)) _learned[(node, frame.Bucket)] = frame.Context!;
 
         // With a very wrong clock or an old disk, a push can lose against another use of its key, and repair stores it later.
-        foreach (var push in frames.Where(frame => _mixesUses && frame is { Writer: not 0, Cells.Count: 0 }))
+        foreach (var push in frames.Where(static frame => frame is { Writer: not 0, Cells.Count: 0 }))
         {
             for (var seq = push.SeqFrom; seq <= push.SeqTo; seq++) _passedOver.Add((node, push.Bucket, new Dot(push.Writer, seq)));
         }
 
         // A node that quarantines an earlier use of a key stores the cells of the later one again. Their first record is checked.
-        bool IsRepeated(int bucket, Cell cell) => _mixesUses && !_appended[node].Add((bucket, cell.Dot))
-            && _cluster!.Nodes[node].Replica!.Held.Where(held => held.Number == bucket)
-                .Any(held => held.Forgotten.Aside.Any(aside => aside.Dot == cell.Dot));
+        bool IsRepeated(int bucket, Cell cell) => !_appended[node].Add((bucket, cell.Dot)) && MayMixUses(cell)
+            && _cluster!.Nodes[node].Replica!.FindInMemory(bucket)?.Forgotten.Aside.Any(aside => aside.Dot == cell.Dot) == true;
 
         bool IsKnown(int bucket, Cell cell) => cell.Key.Kind == CellKind.Tombstone
             ? _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true
-            : _passedOver.Contains((node, bucket, cell.Dot)) && _cluster!.Excuses.Use(Excuse.OtherUseWasPassedOver, cell.Key.Workflow);
+            : _passedOver.Contains((node, bucket, cell.Dot)) && MayMixUses(cell)
+                && _cluster!.Excuses.Use(Excuse.OtherUseWasPassedOver, cell.Key.Workflow);
     }
 
     /// <inheritdoc/>
@@ -91,5 +86,12 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
         : null;
 
     private bool IsUndurable(int node, int bucket, Dot dot) =>
-        _undurable[node].Any(frames => frames.Any(frame => frame.Bucket == bucket && frame.Cells.Any(cell => cell.Dot == dot)));
+        _undurable[node].Any(frames => frames.Any(frame => frame.Bucket == bucket && frame.Cells.Any(cell => cell.Dot == dot && !IsRestamped(cell))));
+
+    // Each node gives the cell its own new timestamp, so one that it has stored long ago can arrive again.
+    private bool IsRestamped(Cell cell) => _cluster?.Evidence.ExcusesRestamped(cell) == true;
+
+    private bool MayMixUses(Cell cell) => _cluster is { Evidence: var evidence } && evidence.Deletions.WasDeleted(cell.Key.Workflow)
+        && evidence.Writes.OfRun(cell.Key.Workflow)
+            .Any(write => write.WasRestored || write.ClockErrorMs > _cluster.World.Forgetting.Grace.TotalMilliseconds);
 }

@@ -18,10 +18,6 @@ internal sealed class Application(Workload work, Transcript transcript)
 
     private Simulator Cluster => work.Cluster;
 
-    // A rollout replaces pods that are down too, and so can take every copy of something.
-    private bool MayHaveLostAllPods => Cluster is { IsHealed: true, Deployment: not null }
-        && transcript.DisksLostSince(TimeSpan.Zero) >= Math.Min(2, Math.Min(Cluster.Replicas, Cluster.Service.Count));
-
     public IChecker FollowJobs()
     {
         foreach (var submission in work.Submissions) transcript.Expect(submission.Id, submission.Expected);
@@ -29,11 +25,9 @@ internal sealed class Application(Workload work, Transcript transcript)
         {
             foreach (var job in transcript.Jobs.Where(IsWorthReading))
                 _caller.After(_caller.Prng.Between(TimeSpan.Zero, Second), () => Read(job));
-            // Whether they may be gone is for the outside model. The checkers that look into nodes judge the rest.
-            foreach (var submission in work.Submissions) submission.IsGone = transcript.Find(submission.Id)?.MissingSince is not null;
             return true;
         });
-        return new WorkEndsChecker(transcript);
+        return new WorkEndsChecker(transcript, Cluster.Evidence);
     }
 
     public IChecker Probe()
@@ -56,8 +50,8 @@ internal sealed class Application(Workload work, Transcript transcript)
     /// <summary>Saves a schedule, and deletes it once it has been seen to work after the heal, so that the cluster comes to rest.</summary>
     public IChecker KeepSchedule(TimeSpan from)
     {
-        var ticks = new TicksChecker(transcript) { WindowMs = Math.Min(60_000, (long)Cluster.World.Forgetting.Grace.TotalMilliseconds) };
-        var save = new ScheduleCommand(Caller.Namespace, "steady", ScheduleAction.Replace)
+        var ticks = new TicksChecker(Cluster, transcript);
+        var save = new ScheduleCommand(Caller.Namespace, TicksChecker.Schedule, ScheduleAction.Replace)
         {
             Timing = new($"@every {TicksChecker.PeriodMs / 1_000}s", "UTC", 0, OverlapPolicy.Allow, CatchUpPolicy.All, ticks.WindowMs),
             Definition = Documents.Job(TicksChecker.Prefix + "${{ $RUN.scheduled_time }}").Definition,
@@ -68,7 +62,7 @@ internal sealed class Application(Workload work, Transcript transcript)
                 _caller.Ask(save, reply => ticks.SavedMs ??= reply is ScheduleShown { Acked: >= AckLevel.K } ? Cluster.TrueMs : null);
             else if (ticks.FirstOnTime(Cluster) is not null)
                 _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Delete));
-            else if (MayHaveLostAllPods)
+            else if (Cluster.IsHealed && Cluster.Evidence.LostAllCopies(save.Id))
                 _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Get), SaveAgainIfLost);
             return true;
         }));

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Repair;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Everything;
 
@@ -21,7 +22,8 @@ internal static class Coverage
         nameof(MemoryFull), nameof(WorkflowCollected), nameof(WorkflowRefused), nameof(WorkflowSetAside), nameof(WinnerFlipped),
         nameof(KeyYielded), nameof(AttemptLost), nameof(AttemptPreempted), nameof(BreakerMoved), nameof(RollbackBegun),
         nameof(RollbackDetected), nameof(HistoryFileDamaged), nameof(ClockIsOff), nameof(StampsAreAhead), nameof(CopyLacksMemory),
-        nameof(ClustersJoined),
+        nameof(ClustersJoined), nameof(TimersMerged), nameof(AdmissionRejected), nameof(AcknowledgmentVetoed),
+        nameof(AcknowledgedWithoutCopies),
     ];
 
     public static IReadOnlyList<string> All { get; } = [.. Enum.GetNames<Feature>(), .. Faults, .. Notices];

@@ -142,7 +142,8 @@ internal sealed class Documents(Recipe recipe)
     {
         var refund = Call("", $"{effect}/undo", 50);
         refund.Remove("id");
-        refund["if_unknown"] = prng.Chance(600) ? "run" : "skip";
+        var isUndoneIfUnknown = prng.Chance(600);
+        refund["if_unknown"] = isUndoneIfUnknown ? "run" : "skip";
         ValueOf(refund)["act"] = Bank.Refund;
         ValueOf(refund)["key"] = "$UNDO.key";
         ValueOf(refund)["voucher"] = "$OUTPUT[t].voucher.id";
@@ -153,6 +154,7 @@ internal sealed class Documents(Recipe recipe)
         charge["compensate"] = refund;
         ValueOf(charge)["voucher"] = "${{ $RUN.attempt > 0 ? null : 0 }}";
         ValueOf(charge)["act"] = Bank.Charge;
+        ValueOf(charge)["undone_if_unknown"] = isUndoneIfUnknown;
         ValueOf(charge)[SimWorker.IgnoresToken] = true;
         return Of("late-charge", charge) with { Effects = 0 };
     }

@@ -52,7 +52,6 @@ internal static class EverythingScenario
         work.HasOtherClients = true;
         var transcript = new Transcript(work.Cluster);
         work.Cluster.World.Observers.Add(transcript);
-        work.Cluster.OnFault += transcript.OnFault;
         var operators = new Operators(recipe, work, transcript);
         operators.Start();
         for (var key = 0; recipe.Has(Feature.Keys) && key < Keys; key++)
@@ -62,7 +61,7 @@ internal static class EverythingScenario
         List<IChecker> model =
         [
             application.Probe(), application.FollowJobs(),
-            new EffectKeysChecker(transcript), new MoneyChecker(transcript), new GoneStaysGoneChecker(transcript),
+            new EffectKeysChecker(transcript.Calls), new GoneStaysGoneChecker(transcript, work.Cluster.Evidence),
         ];
         model.AddRange(StartJobClients(recipe, work.Cluster, transcript));
         if (recipe.Has(Feature.Methods)) model.AddRange(StartMethods(recipe, work.Cluster, transcript));
@@ -106,7 +105,7 @@ internal static class EverythingScenario
         if (recipe.Has(Feature.Moves)) followUps.StartMoves(hasWorkers);
         List<IChecker> checkers = recipe.Has(Feature.FollowUps) ? [followUps.StartChains(hasWorkers)] : [];
         if (!recipe.Has(Feature.ReusableKeys)) return checkers;
-        var keys = new ReusableKeysChecker(transcript);
+        var keys = new ReusableKeysChecker(transcript, cluster.Evidence);
         new ReusableKeyClient(cluster, transcript, keys, "busy").Start(until / 2, (until / 2) + (8 * Second));
         new ReusableKeyClient(cluster, transcript, keys, "calm").Start(WorkFrom, until);
         return [.. checkers, keys];

@@ -62,7 +62,7 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
     private void CancelIfStranded(WorkflowId id, WorkflowId parent, bool evenIfFailed) => _caller.Repeat(3 * Second, () =>
     {
         var job = transcript.Find(parent)!;
-        var isLost = job.MissingSince is not null && transcript.DisksLostSince(job.Submitted) >= job.Copies;
+        var isLost = job.MissingSince is not null && cluster.Evidence.LostAllCopies(parent, job.Copies);
         var hasFailed = !evenIfFailed && job.View?.State is WorkflowState.Failed or WorkflowState.Partial;
         if (cluster.IsHealed && (isLost || hasFailed)) _caller.Ask(new CancelCommand(Caller.Namespace, id));
         return IsOpen(id);
@@ -76,15 +76,14 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         {
             var atMs = cluster.TrueMs + _caller.Prng.Next(3_000);
             var move = new RescheduleCommand(Caller.Namespace, id, atMs) { RequestId = $"move {_requests++}" };
-            if (!isMoved || (cluster.IsHealed && MayBeUndone()))
+            if (!isMoved || (cluster.IsHealed && MayBeUndone(id)))
                 _caller.Ask(move, reply => isMoved |= reply is Operated { Count: > 0, Acked: >= AckLevel.K });
             // An end that only one disk has seen may be lost with the move.
             return IsOpen(id) || (!isMoved && transcript.Find(id) is { CollectedSince: null });
         });
     });
 
-    private bool MayBeUndone() =>
-        transcript.DisksLostSince(TimeSpan.Zero) > 0 || cluster.Faults.Exists(static fault => fault is Faults.WrongClocksFault);
+    private bool MayBeUndone(WorkflowId id) => cluster.Evidence.LostWrites(id) || cluster.Evidence.ClockErrorMsOf(id) > Operators.LargeStepMs;
 
     private bool IsOpen(WorkflowId id) => transcript.Find(id) is { HasEnded: false, CollectedSince: null };
 

@@ -18,12 +18,10 @@ internal static class InsideCheckers
         all.AddRange(recipe.Has(Feature.Flows)
             ? Promises.OfFlow(work, [])
             : [new WritingEndsChecker(work.Cluster), new NothingStaysQueuedChecker()]);
-        if (recipe.Has(Feature.Sagas)) all.AddRange(Promises.OfSagas(work));
-        if (recipe.Has(Feature.ShortRetention))
-            all.AddRange([new NoResurrectionChecker(), new NoLiveLossChecker(work), new FloorMonotoneChecker()]);
+        if (recipe.Has(Feature.Sagas) || recipe.Has(Feature.StubbornHandlers)) all.AddRange(Promises.OfSagas(work));
+        if (recipe.Has(Feature.ShortRetention)) all.AddRange([new NoResurrectionChecker(), new FloorMonotoneChecker(work.Cluster)]);
         if (recipe.Sealing is not null) all.AddRange([new SumsMatchPacksChecker(), new NoPackIsLostChecker()]);
         if (recipe.Has(Feature.Ephemeral)) all.AddRange([new ListedPodsStayChecker(), new OnlyPodsRemainChecker(work)]);
-        if (recipe.Has(Feature.Workers)) all.Add(new OneMajorityWorkerChecker(work));
         if (recipe.Has(Feature.ScheduleEdits))
         {
             var prng = recipe.Draw("schedules");
@@ -38,18 +36,6 @@ internal static class InsideCheckers
             all.Add(new BackupRestoresChecker(work, new BackupClient(work.Cluster, at)));
         }
 
-        // A clock of the ordinary faults can also be so far ahead that its node asks for restamping.
-        return all.Select(checker =>
-            recipe.Has(Feature.ClockCorrection) || checker is HlcMonotoneChecker ? WithWrongClocks(work.Cluster, checker) : checker);
+        return all;
     }
-
-    private static IChecker WithWrongClocks(Simulator cluster, IChecker checker) => checker switch
-    {
-        HlcMonotoneChecker or NoDotReuseChecker or ContextNeverAheadOfDataChecker or FloorMonotoneChecker or NoLiveLossChecker
-            or SeenOnlyAfterDurableChecker or NoResurrectionChecker or DropsOnlyWhatOwnersHoldChecker =>
-            new ExcusedChecker(cluster, checker, Excuse.Restamped, static fault => fault is RestampFault),
-        OneMajorityAttemptChecker or OneMajorityWorkerChecker =>
-            new ExcusedChecker(cluster, checker, Excuse.ClocksTooFarApart, static fault => fault is WrongClocksFault),
-        _ => checker,
-    };
 }

@@ -64,11 +64,7 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         caller.After(submission.At + caller.Prng.Between(TimeSpan.Zero, TimeSpan.FromSeconds(withinSeconds)), () =>
         {
             if (Cluster.IsHealed) return;
-            foreach (var same in work.Submissions.Where(other => other.Id.Place == submission.Id.Place))
-            {
-                same.CancelAsked |= act == Feature.Cancel;
-                same.DeleteAsked |= act == Feature.Delete;
-            }
+            foreach (var same in work.Submissions.Where(other => other.Id == submission.Id)) same.CancelAsked |= act == Feature.Cancel;
 
             caller.Ask(command);
         });

@@ -1,3 +1,5 @@
+using Swim.Core.Execution.Workers;
+
 namespace Swim.Simulation.Faults;
 
 /// <summary>A worker of workflow methods is killed, or its stream goes silent. It connects again after <paramref name="Away"/>.</summary>
@@ -7,6 +9,7 @@ internal sealed record MethodWorkerFault(int Worker, bool IsKilled, TimeSpan Awa
 
     internal override void Befall(Simulator cluster)
     {
+        cluster.Evidence.Disruptions.OnWorkerFault(IsKilled, Away);
         if (IsKilled) cluster.MethodWorkers[Worker].Crash(Away);
         else cluster.MethodWorkers[Worker].Cut(Away);
     }

@@ -23,10 +23,11 @@ internal sealed record RestampFault : Fault
     {
         try
         {
-            new Restamping(node.Disk, node.Id, MemoryBytes).Run(cluster.TrueMs);
+            var restamped = new Restamping(node.Disk, node.Id, MemoryBytes).Run(cluster.TrueMs);
+            if (restamped.AheadMs > 0) cluster.World.Observers.OnRestamped(node.Index);
             node.CopyPacksFromDisk();
         }
-        catch (CorruptLogException) when (cluster.Faults.Exists(static fault => fault is RotFault or DecayFault))
+        catch (CorruptLogException) when (cluster.Evidence.Disks.WasLostSince(node.Index, TimeSpan.Zero))
         {
             // The node has to copy what is damaged from the others first. It then asks for restamping again.
         }

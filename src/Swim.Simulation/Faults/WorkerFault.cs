@@ -1,3 +1,5 @@
+using Swim.Core.Execution.Workers;
+
 namespace Swim.Simulation.Faults;
 
 /// <summary>A worker is killed, or its stream goes silent. It connects again after <paramref name="Away"/>.</summary>
@@ -6,6 +8,7 @@ public sealed record WorkerFault(int Worker, bool IsKilled, TimeSpan Away) : Fau
     /// <inheritdoc/>
     internal override void Befall(Simulator cluster)
     {
+        cluster.Evidence.Disruptions.OnWorkerFault(IsKilled, Away);
         if (IsKilled) cluster.Workers[Worker].Crash(Away);
         else cluster.Workers[Worker].Cut(Away);
     }

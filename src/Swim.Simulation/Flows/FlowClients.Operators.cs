@@ -49,11 +49,7 @@ internal sealed partial class FlowClients
         for (var left = 1 + _prng.Next(2); left > 0; left--) Within(22, () => Ask(command));
     }
 
-    private void Delete()
-    {
-        foreach (var same in work.Submissions.Where(other => other.Id.Place == submission.Id.Place)) same.DeleteAsked = true;
-        Ask(new DeleteCommand(Namespace, submission.Id));
-    }
+    private void Delete() => Ask(new DeleteCommand(Namespace, submission.Id));
 
     private void Resume(int times)
     {

@@ -6,6 +6,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
@@ -67,7 +68,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
     /// <summary>False for the workflows of other clients, and for those that the oracle cannot follow.</summary>
     public bool Judges(WorkflowId id) => !work.HasOtherClients || (RunOf(id) is { } run && !_unforeseen.Contains(run.Root));
 
-    public bool MayBeDeleted(FlowState state) => work.Submissions.Any(one => one.Id == state.Run.Root && one.DeleteAsked);
+    public bool MayBeDeleted(FlowState state) =>
+        work.Cluster.Evidence.Requests.MayHaveArrived<DeleteCommand>(state.Run.Root, work.Cluster.Elapsed);
 
     /// <summary>A run, the children that it follows, and theirs.</summary>
     public IEnumerable<FlowState> TreeOf(FlowState? state) =>
@@ -136,13 +138,16 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
         if (RunOf(cell.Key.Workflow)?.Root is not { } root || _unforeseen.Contains(root)) return;
         _writes.Add((node, root, cell.Dot));
-        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough })
+        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough } && WasAffected(Disruption.MemoryPressure))
             GiveUp(root, Excuse.TaskLackedMemory);
         var isAhead = cell.Timestamp.PhysicalMs > Math.Min(now.WallMs, work.Cluster.TrueMs) + HybridLogicalClock.AcceptAheadMs;
-        if (isAhead && work.Cluster.Faults.Exists(static fault => fault is WrongClocksFault)) GiveUp(root, Excuse.StampsInFuture);
+        if (isAhead && WasAffected(Disruption.ClockJump, since: TimeSpan.Zero)) GiveUp(root, Excuse.StampsInFuture);
         var isSetBack = Math.Max(cell.Timestamp.PhysicalMs, work.Cluster.TrueMs) > now.WallMs + HybridLogicalClock.AcceptAheadMs;
         if (isSetBack && work.Cluster.Skew > TimeSpan.Zero) GiveUp(root, Excuse.StampsInFuture);
     }
+
+    private bool WasAffected(Disruption kind, TimeSpan? since = null) =>
+        work.Cluster.Evidence.Disruptions.AffectedAnyNode(since ?? work.Cluster.Elapsed, work.Cluster.Elapsed, kind);
 
     private void GiveUp(WorkflowId root, Excuse excuse)
     {

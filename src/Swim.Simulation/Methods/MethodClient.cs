@@ -1,9 +1,12 @@
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows.Documents;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
+using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Methods;
 
@@ -76,6 +79,16 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         new RetryCommand(Caller.Namespace, run.Id) { RequestId = $"retry-{run.Retries.Count}" },
         static reply => reply is Operated done && done.Tasks.Contains("run"));
 
+    /// <summary>Reads the run straight from a node, without a request. Returns false unless that node has seen it finish.</summary>
+    public bool TryReadFinalState(SimNode node)
+    {
+        if (Owners.Cells(node, run.Id) is not { IsOpen: false, Method.Journal.IsBehind: false } cells) return false;
+        OnView(new Shown(node.Replica!.Peek(run.Id)!), isLate: false);
+        OnStatus(JournalViews.StatusOf(cells, new RunStatusCommand(Caller.Namespace, run.Id)));
+        OnJournal(JournalViews.PageOf(cells, new ReadJournalCommand(Caller.Namespace, run.Id, 0, 0)));
+        return true;
+    }
+
     private static bool IsFinal(Reply reply) => reply is not Refused { Reason: RefusalReason.Unavailable or RefusalReason.ResourceExhausted };
 
     // A late Replace call runs the program of a newer one.
@@ -121,10 +134,14 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         if (run.View is null) return true;
         _caller.Ask(new RunStatusCommand(Caller.Namespace, run.Id), OnStatus);
         if (run.HasEnded) _caller.Ask(new ReadJournalCommand(Caller.Namespace, run.Id, 0, 0), OnJournal);
-        else if (run.Parent is null && Cluster.IsHealed && Cluster.Elapsed - Cluster.HealedAt > Patience && Cluster.Skew > Patience)
+        else if (run.Parent is null && Cluster.IsHealed && Cluster.Elapsed - Cluster.HealedAt > Patience && HasLateTimers())
             CancelLateRun();
         return true;
     }
+
+    // A run may also wait for an earlier one with the same key.
+    private bool HasLateTimers() => ledger.Runs.Exists(other =>
+        other.Submit.Key == run.Submit.Key && Cluster.Evidence.ClockErrorMsOf(other.Id) > Patience.TotalMilliseconds);
 
     private void CancelLateRun()
     {

@@ -53,6 +53,8 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
 
     private ToolOutcome RunStep(SimAttempt attempt)
     {
+        if (ledger.Cluster.World.SkipsHandler(attempt.Assignment.Dispatch.Arguments))
+            return ToolOutcome.Succeeded(new JsonObject(), TimeSpan.Zero);
         var execution = ledger.OnStep(attempt, prng.NextUInt64());
         if (IsToFail(execution)) return ToolOutcome.Failed("OUT_OF_STOCK", $"{execution.Receipt:x}", retryable: true);
         var ms = int.TryParse($"{execution.Call["ms"]}", out var given) ? given : 0;

@@ -7,8 +7,8 @@ using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Methods;
 
-/// <summary>What workers and clients have seen of workflow methods. Of the nodes it knows only when they delete a run.</summary>
-internal sealed class MethodLedger : IObserver
+/// <summary>What workers and clients have seen of workflow methods. It reads a run once more when that is deleted.</summary>
+internal sealed class MethodLedger
 {
     // The other workers have lower numbers.
     private const int FirstWorker = 100;
@@ -16,21 +16,21 @@ internal sealed class MethodLedger : IObserver
 
     private readonly Dictionary<ulong, MadeDecision> _decisions = [];
     private readonly Dictionary<WorkflowId, TimeSpan> _bugsMet = [];
-    private readonly Dictionary<WorkflowId, TimeSpan> _deleted = [];
 
     /// <summary>Starts so many workers, which report to it.</summary>
     public MethodLedger(Simulator cluster, int workers)
     {
         Cluster = cluster;
-        Losses = new QuorumLosses(cluster);
-        cluster.World.Observers.Add(this);
-        cluster.World.Observers.Add(Losses);
+        cluster.CollectEvidence();
+        cluster.Evidence.Deletions.Deleting += OnDeleting;
+        cluster.Methods = this;
         for (var left = workers; left > 0; left--) StartWorker(home: null);
     }
 
     public Simulator Cluster { get; }
 
-    public QuorumLosses Losses { get; }
+    /// <summary>Called with each finished run that is about to be deleted, which is the last chance to check it.</summary>
+    public Action<SubmittedRun>? BeforeDeletion { get; set; }
 
     /// <summary>True if somebody forces each run that is halted by a fork.</summary>
     public bool HasOperator { get; init; } = true;
@@ -79,16 +79,10 @@ internal sealed class MethodLedger : IObserver
     public MadeDecision? DecisionOf(DecisionInput end) => _decisions.GetValueOrDefault(MethodJson.MarkOf(end));
 
     /// <summary>A child counts as deleted with its top-level run.</summary>
-    public bool WasDeleted(WorkflowId run, TimeSpan since = default) =>
-        _deleted.TryGetValue(Find(run)?.Root.Id ?? run, out var at) && at >= since;
+    public bool WasDeleted(WorkflowId run, TimeSpan since = default) => Cluster.Evidence.Deletions.WasDeleted(run, since);
 
     /// <summary>A bug is fixed soon after a run has first met it.</summary>
     public bool IsBugFixed(WorkflowId run) => !_bugsMet.TryAdd(run, Cluster.Elapsed) && Cluster.Elapsed - _bugsMet[run] > BugLife;
-
-    public void OnWriting(int node, Cell cell, Now now)
-    {
-        if (cell.Key.Kind == CellKind.Tombstone) _deleted[cell.Key.Workflow] = Cluster.Elapsed;
-    }
 
     public void OnAsked(WorkflowId run, DecisionRequest request)
     {
@@ -124,6 +118,14 @@ internal sealed class MethodLedger : IObserver
         made.IsCarriedOut = true;
         OnCarriedOut(made.Request.After);
         CarriedOut.Add(made);
+    }
+
+    private void OnDeleting(SimNode node, WorkflowCells root)
+    {
+        var tree = Runs.FindAll(run => run.Root.Id == root.Id);
+        var isBusy = Executions.Exists(execution => execution.Attempt.End is null && tree.Exists(run => run.Id == execution.MadeBy?.Run));
+        if (isBusy || !tree.TrueForAll(run => new MethodClient(this, run).TryReadFinalState(node))) return;
+        foreach (var run in tree) BeforeDeletion?.Invoke(run);
     }
 
     private void OnChild(WorkflowId child, JsonObject arguments)

@@ -4,9 +4,11 @@ using Swim.Core.Replication;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Lies;
+using Swim.Simulation.Checkers.Replay;
 using Swim.Simulation.Checkers.Sagas;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Lies;
+using Swim.Simulation.Outside;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Workloads;
 
@@ -64,12 +66,13 @@ internal static class MethodsScenario
 
             // Runs may have to wait until a lost pod is removed.
             Within = 400 * Second,
-            Checkers = static work => Start(work!.Cluster),
+            Checkers = static work => Start(work!),
         };
     }
 
-    private static IReadOnlyList<IChecker> Start(Simulator cluster)
+    private static IReadOnlyList<IChecker> Start(Workload work)
     {
+        var cluster = work.Cluster;
         var ledger = new MethodLedger(cluster, workers: 1);
 
         // Each side of a partition needs a worker, or it could not show that it decides.
@@ -84,6 +87,8 @@ internal static class MethodsScenario
             .. Promises.OfMethods(ledger),
             new AllChildrenEndChecker(), new WritingEndsChecker(cluster), new NothingStaysQueuedChecker(), new TrafficEndsChecker(cluster),
             new OwnersConvergeChecker(), new NoNodeSpinsChecker(cluster),
+            new NoLiveLossChecker(work), new AcknowledgedChangesHoldChecker(cluster), new EventuallyTerminalChecker(work),
+            new EffectKeysChecker(calls: []), new ReplayMatchesMemoryChecker(cluster),
         ];
     }
 

@@ -1,12 +1,16 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Outside;
 
 /// <summary>However often a handler runs, a service sees one idempotency key for each effect, and one effect for each key.</summary>
-internal sealed class EffectKeysChecker(Transcript transcript) : IChecker
+internal sealed class EffectKeysChecker(IReadOnlyList<HandlerCall> calls) : IChecker, IObserver
 {
     private readonly Dictionary<string, HandlerCall> _byEffect = [];
     private readonly Dictionary<ulong, HandlerCall> _byKey = [];
+    private readonly Dictionary<(WorkflowId Workflow, int Task, int Generation), ulong> _byTask = [];
     private string? _violation;
     private int _judged;
 
@@ -16,8 +20,23 @@ internal sealed class EffectKeysChecker(Transcript transcript) : IChecker
 
     public string? FindViolation(Simulator cluster)
     {
-        while (_violation is null && _judged < transcript.Calls.Count) _violation = Judge(transcript.Calls[_judged++]);
+        while (_violation is null && _judged < calls.Count) _violation = Judge(calls[_judged++]);
         return _violation;
+    }
+
+    public void OnTaskStarted(int node, StartTask task) => OnStarted(task.Attempt, task.IdempotencyKey);
+
+    public void OnAssigned(SimAttempt attempt)
+    {
+        if (attempt.Assignment.Dispatch is { ForWorker.Decide: null } given)
+            OnStarted(attempt.Id, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey);
+    }
+
+    // This covers the tasks whose arguments name no effect.
+    private void OnStarted(AttemptId attempt, ulong key)
+    {
+        var task = (attempt.Workflow, attempt.Task, attempt.Generation);
+        if (!_byTask.TryAdd(task, key) && _byTask[task] != key) _violation ??= $"task {attempt.Task} of {attempt.Workflow} has two keys";
     }
 
     private string? Judge(HandlerCall call)

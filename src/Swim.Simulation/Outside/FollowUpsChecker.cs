@@ -38,7 +38,7 @@ internal sealed class FollowUpsChecker(Transcript transcript) : IChecker
 
     private bool IsUnreported(Simulator cluster, Job job) => job.View?.State == WorkflowState.Failed
         && !transcript.Reports.Exists(report => report.Id == $"{job.Id}")
-        && !(transcript.DisksLostSince(job.Submitted) >= job.Copies && cluster.Excuses.Use(Excuse.AllCopiesLost, job));
+        && !(cluster.Evidence.LostAllCopies(job.Id, job.Copies) && cluster.Excuses.Use(Excuse.AllCopiesLost, job));
 }
 
 /// <summary>A failure handler was told of the workflow with this ID.</summary>

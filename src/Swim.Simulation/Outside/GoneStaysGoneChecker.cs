@@ -1,17 +1,16 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
-using Swim.Simulation.Faults;
+using Swim.Simulation.Evidence;
 
 namespace Swim.Simulation.Outside;
 
 /// <summary>
-/// Where all members own everything and stay, a workflow on two disks is never denied. And while all nodes reach each other, a job that
-/// clients have seen end and go does not run again unless it is submitted again.
+/// A job that has succeeded and was deleted doesn't run again unless it is submitted again. And while all members own everything and
+/// the ring is stable, a workflow on two disks is never reported as not found.
 /// </summary>
-internal sealed class GoneStaysGoneChecker(Transcript transcript) : IChecker, IWatcher
+internal sealed class GoneStaysGoneChecker(Transcript transcript, FaultEvidence evidence) : IChecker, IWatcher
 {
-    private readonly Dictionary<string, (Job Job, TimeSpan Since)> _gone = [];
     private string? _violation;
     private int _judged;
 
@@ -23,30 +22,35 @@ internal sealed class GoneStaysGoneChecker(Transcript transcript) : IChecker, IW
 
     public void Look(Simulator cluster)
     {
-        foreach (var job in transcript.Jobs.Where(static job => job.MissingSince is not null))
+        foreach (var job in transcript.Jobs.Where(job => IsDenied(cluster, job)))
+            _violation ??= $"{job} was not found at {job.MissingSince}";
+        while (_judged < transcript.Calls.Count)
         {
-            if (IsDenied(cluster, job)) _violation ??= $"{job} was not found at {job.MissingSince}";
-            if (job is { View.State: WorkflowState.Succeeded, CollectedSince: { } since }) _gone[$"{job.Id}"] = (job, since);
+            var call = transcript.Calls[_judged++];
+            _violation ??= Check(cluster, call);
         }
-
-        foreach (var call in transcript.Calls.Skip(_judged))
-        {
-            var isAgain = _gone.TryGetValue(call.Run, out var gone) && call.At > gone.Since + cluster.World.Forgetting.Grace
-                && !transcript.MayHaveArrivedSince(gone.Job, gone.Since);
-            if (!isAgain || (cluster.Faults.Exists(Separates) && cluster.Excuses.Use(Excuse.RanAgainAtTakeover, call.Run))) continue;
-            _violation ??= $"{call.Run} was gone at {gone.Since}, and ran again at {call.At}";
-        }
-
-        _judged = transcript.Calls.Count;
     }
 
-    private static bool Separates(Fault fault) =>
-        fault is SeedsFault or CutFault or CrashFault or PauseFault or DeployFault or FullDiskFault or WorkerFault
-        or LeaveFault or WrongClocksFault or SlowLoopFault;
+    private string? Check(Simulator cluster, HandlerCall call)
+    {
+        var run = evidence.Writes.RootOf(call.Attempt.Workflow);
+        var deletion = evidence.Deletions.Of(run).LastOrDefault(one => one.Tombstone.At < call.At && one.Tombstone.WasDurable);
+        if (deletion is not { Outcome: WorkflowState.Succeeded, Tombstone: var tombstone } || transcript.Find(run) is null) return null;
+        var isResubmitted = evidence.Requests.MayHaveArrived<SubmitCommand>(run, tombstone.At)
+            && evidence.Writes.SubmissionsOf(run).Any(write => write.At > tombstone.At);
+        if (isResubmitted) return null;
+        var claim = evidence.Writes.ClaimOf(call.Attempt);
+        if (claim?.At <= tombstone.At && cluster.Excuses.Use(Excuse.RanAgainAtTakeover, run)) return null;
+        var isOnOtherSide = claim is not null && evidence.WasUninformed(claim, missed => missed == tombstone);
+        return isOnOtherSide && cluster.Excuses.Use(Excuse.OtherSideContinues, run)
+            ? null
+            : $"{run} was deleted at {tombstone.At}, and ran again at {call.At}";
+    }
 
-    private bool IsDenied(Simulator cluster, Job job) => job.Copies == 2 && cluster.Nodes.Count <= Math.Min(3, cluster.Replicas)
-        && job.MissingSince - job.Submitted + transcript.Skew + cluster.Stepped < cluster.World.Forgetting.Retention
-        && !transcript.WasAsked<DeleteCommand>(job, before: job.Submitted) && transcript.DisksLostSince(TimeSpan.Zero) == 0
-        && cluster.Deployment is null
-        && !cluster.Faults.Exists(static fault => fault is AbsentFault or SeedsFault or LeaveFault { StayMin: < 3 });
+    private bool IsDenied(Simulator cluster, Job job) => job is { Copies: 2, MissingSince: not null }
+        && cluster.Deployment is null && cluster.Nodes.Count <= Math.Min(3, cluster.Replicas)
+        && !evidence.Deletions.WasDeleted(job.Id)
+        && evidence.Writes.SubmissionsOf(job.Id).All(static write => write.LostDisks.Count == 0)
+        && cluster.UpNodes.DistinctBy(static node => node.Replica!.RingFingerprint).Count() == 1
+        && !evidence.Disruptions.AffectedAnyNode(job.Submitted, cluster.Elapsed, Disruption.RingChange);
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Simulation.Outside;
 
@@ -38,7 +39,7 @@ internal sealed class Job(WorkflowId id, TimeSpan submitted)
 }
 
 /// <summary>A handler has succeeded under this idempotency key, with this value among its arguments.</summary>
-internal sealed record HandlerCall(TimeSpan At, long TrueMs, ulong Key, JsonObject Value)
+internal sealed record HandlerCall(AttemptId Attempt, TimeSpan At, long TrueMs, ulong Key, JsonObject Value)
 {
     public string? Effect { get; } = Value["effect"]?.ToString();
 

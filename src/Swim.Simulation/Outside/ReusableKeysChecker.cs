@@ -1,14 +1,17 @@
+using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.Runs;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 
 namespace Swim.Simulation.Outside;
 
 /// <summary>
-/// Every acknowledged call with a reusable key leads to a job that has run, or to a later cancel. Without faults, the jobs of a key also
-/// run one after the other, none that was asked for before a cancel starts after it, and none restores replaced arguments.
+/// Every acknowledged call with a reusable key leads to a job that has run, or to a later cancel. While one node coordinates the key, its
+/// jobs also run one after the other, none that was asked for before a cancel starts after it, and none restores replaced arguments.
 /// </summary>
-internal sealed class ReusableKeysChecker(Transcript transcript) : IChecker
+internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence evidence) : IChecker
 {
     /// <summary>How long each of these jobs runs.</summary>
     public static readonly TimeSpan JobTime = TimeSpan.FromMilliseconds(800);
@@ -33,47 +36,72 @@ internal sealed class ReusableKeysChecker(Transcript transcript) : IChecker
 
     private static WorkflowId RunOf(HandlerCall call) => WorkflowId.TryParse(call.Run, out var run) ? run : default;
 
-    // These faults may give a bucket two planners, or a new one that lacks the last writes.
-    private static bool MayPartPlanners(Fault fault) => fault is not (WorkerFault or ShortDiskFault);
-
-    private static string? FindOverlap(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends)
+    private static IEnumerable<Anomaly> FindOverlaps(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends)
     {
-        var times = calls.SelectMany(call => ends[call.Job?.Place]).Select(static end => end.At).Order().ToList();
-        return times.Zip(times.Skip(1)).Where(static two => two.Second - two.First < JobTime)
-            .Select(two => $"two jobs of {calls[0].Key} ran at once, until {two.First} and {two.Second}").FirstOrDefault();
+        var all = calls.SelectMany(call => ends[call.Job?.Place]).OrderBy(static end => end.At).ToList();
+        return
+            from two in all.Zip(all.Skip(1))
+            where two.Second.At - two.First.At < JobTime
+            select new Anomaly($"{two.First.Run} and {two.Second.Run} ran at once, until {two.Second.At}", two.First, two.Second)
+            {
+                IsAboutTiming = true,
+            };
     }
 
-    private static string? FindIgnoredCancel(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends) => (
+    private static IEnumerable<Anomaly> FindIgnoredCancels(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends) =>
         from cancel in calls
         where cancel is { Job: null, AnsweredAt: not null }
         from job in calls
         where job.Job is not null && job.Id < cancel.Id && !calls.Exists(skip => job.Owns(skip.Answer) && skip.Id > cancel.Id)
         where !calls.Exists(
             skip => IsSkip(skip) && skip.Id > cancel.Id && calls.Exists(held => held.Owns(skip.Answer) && held.Id < job.Id))
-        where ends[job.Job?.Place].Any(end => end.At > cancel.AnsweredAt + StopTime)
-        select $"{job.Job} of {job.Key} ran although the key was cancelled at {cancel.AnsweredAt}").FirstOrDefault();
+        from end in ends[job.Job?.Place]
+        where end.At > cancel.AnsweredAt + StopTime
+        select new Anomaly($"{end.Run} ran although the key was cancelled at {cancel.AnsweredAt}", end) { IsAboutTiming = true };
 
-    private static string? FindOldArguments(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends) => (
+    private static IEnumerable<Anomaly> FindOldArguments(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends) =>
         from older in calls
         from newer in calls
         where older.IsReplace && newer.IsReplace && older.Id < newer.Id
-        where ends[older.Job?.Place].Any(end => RunOf(end) == older.Job && ends[newer.Job?.Place].Any(before => before.At < end.At))
-        select $"{older.Job} of {older.Key} ran with its own arguments after the newer {newer.Job}").FirstOrDefault();
+        from end in ends[older.Job?.Place]
+        from before in ends[newer.Job?.Place]
+        where RunOf(end) == older.Job && before.At < end.At
+        select new Anomaly($"{end.Run} ran with its own arguments after the newer {before.Run}", end, before) { IsAboutTiming = true };
 
-    private static string? FindSecondJob(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends) => calls
-        .Where(call => ends[call.Job?.Place].DistinctBy(RunOf).Count() > 1)
-        .Select(static call => $"call {call.Id} of {call.Key} ran as two jobs").FirstOrDefault();
+    private static IEnumerable<Anomaly> FindSecondJobs(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends) =>
+        from call in calls
+        where ends[call.Job?.Place].DistinctBy(RunOf).Count() > 1
+        select new Anomaly($"call {call.Id} ran as two jobs at the place of {call.Job}", [.. ends[call.Job?.Place]]);
 
     private string? Judge(Simulator cluster, List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends)
     {
         if (calls.Find(call => call.Answer is not null && IsLost(cluster, call, calls, ends)) is { } lost)
             return $"call {lost.Id} of {lost.Key} was answered with {lost.Answer} at {lost.AnsweredAt}, and no job has run for it";
-        var doubled = FindOverlap(calls, ends) ?? FindIgnoredCancel(calls, ends) ?? FindOldArguments(calls, ends)
-            ?? FindSecondJob(calls, ends);
-        return doubled is null || (cluster.Faults.Exists(MayPartPlanners) && cluster.Excuses.Use(Excuse.EachSideRunsKey, calls[0].Key))
-            ? null
-            : doubled;
+        return FindOverlaps(calls, ends).Concat(FindIgnoredCancels(calls, ends)).Concat(FindOldArguments(calls, ends))
+            .Concat(FindSecondJobs(calls, ends)).Where(anomaly => !IsExcused(cluster, anomaly, calls))
+            .Select(anomaly => $"{calls[0].Key}: {anomaly.Description}").FirstOrDefault();
     }
+
+    private bool IsExcused(Simulator cluster, Anomaly anomaly, List<KeyCall> calls) => anomaly.Executions.Any(execution =>
+        (HadTwoCoordinators(RunOf(execution), execution.At, calls) && cluster.Excuses.Use(Excuse.EachSideRunsKey, execution.Run))
+        || (anomaly.IsAboutTiming && WasOutOfReach(execution) && cluster.Excuses.Use(Excuse.RanAgainAtTakeover, execution.Run)));
+
+    // A decision about the job and another one about its key were made without knowing of each other.
+    private bool HadTwoCoordinators(WorkflowId job, TimeSpan until, List<KeyCall> calls)
+    {
+        return evidence.Writes.InBucket(Buckets.BucketOf(job.Place)).Any(write => write.At <= until && write.WasDurable && IsOfKey(write)
+            && evidence.WasUninformed(write, missed => write.Workflow == job ? IsOfKey(missed) : missed.Workflow == job));
+
+        bool IsOfKey(TrackedWrite write) => calls.Exists(call => call.Owns(write.Workflow))
+            || (write.Kind == CellKind.Tombstone && CellPayloads.Tombstone(write.Cell).Mark is not null);
+    }
+
+    // The planner stopped or gave up the attempt, but a fault kept that from its executor.
+    private bool WasOutOfReach(HandlerCall execution) => evidence.Writes.ClaimOf(execution.Attempt) is { } claim
+        && evidence.WasDisrupted(claim, execution.At)
+        && evidence.Writes.Of(claim.Workflow).Any(write => claim.At < write.At && write.At <= execution.At
+            && (write.Kind is CellKind.Phase or CellKind.PhaseEntered
+                || (write.Cell.Key == claim.Cell.Key && write.Cell.Status.State != TaskState.Running && write.At < execution.At)));
 
     private bool IsLost(Simulator cluster, KeyCall call, List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends)
     {
@@ -84,9 +112,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript) : IChecker
         // Why such a job may fail is for the checker of all acknowledged work.
         if (standIns.Exists(other => JobOf(other)?.View?.State is WorkflowState.Failed or WorkflowState.Partial))
             return false;
-        if (transcript.DisksLostSince(TimeSpan.Zero) > 0 && MayHaveLostCopy(standIns))
-            return !cluster.Excuses.Use(Excuse.AllCopiesLost, call.Id);
-        var mayLackNote = IsSkip(call) && cluster.Faults.Exists(MayPartPlanners)
+        if (standIns.Exists(HasLostAllCopies)) return !cluster.Excuses.Use(Excuse.AllCopiesLost, call.Id);
+        var mayLackNote = IsSkip(call) && HadTwoCoordinators(call.Answer!.Value, cluster.Elapsed, calls)
             && calls.Exists(other => other.Job is null && other.Id > holder.Id);
         return !(mayLackNote && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id));
     }
@@ -94,6 +121,14 @@ internal sealed class ReusableKeysChecker(Transcript transcript) : IChecker
     private Job? JobOf(KeyCall call) => transcript.Find(call.Owns(call.Answer) ? call.Answer!.Value : call.Job!.Value);
 
     // A successor that nobody was told of may have had one copy when it superseded the job.
-    private bool MayHaveLostCopy(List<KeyCall> standIns) => standIns.Exists(call =>
-        JobOf(call) is { } job ? transcript.DisksLostSince(job.Submitted) >= job.Copies : !IsSkip(call));
+    private bool HasLostAllCopies(KeyCall call) => JobOf(call) is { } job
+        ? evidence.LostAllCopies(job.Id, job.Copies)
+        : evidence.Writes.OfRun(call.Job!.Value).Any(write => evidence.LostAllCopies(write.Workflow));
+
+    /// <summary>Executions that a single coordinator of the key would not have allowed.</summary>
+    private sealed record Anomaly(string Description, params HandlerCall[] Executions)
+    {
+        /// <summary>True if an attempt that outlives its claim can explain it.</summary>
+        public bool IsAboutTiming { get; init; }
+    }
 }

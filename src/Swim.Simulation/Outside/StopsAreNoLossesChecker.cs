@@ -1,11 +1,12 @@
 using Swim.Simulation.Checkers;
-using Swim.Simulation.Faults;
+using Swim.Simulation.Evidence;
 
 namespace Swim.Simulation.Outside;
 
-/// <summary>While nothing has happened but deployments, clients see no attempt that was lost with its node.</summary>
+/// <summary>Clients see no lost attempt of a job whose nodes went through nothing worse than a graceful shutdown.</summary>
 internal sealed class StopsAreNoLossesChecker(Transcript transcript) : IChecker, IWatcher
 {
+    private readonly HashSet<Job> _judged = [];
     private string? _violation;
 
     public string Name => "StopsAreNoLosses";
@@ -14,15 +15,11 @@ internal sealed class StopsAreNoLossesChecker(Transcript transcript) : IChecker,
 
     public string? FindViolation(Simulator cluster) => _violation;
 
-    public void Look(Simulator cluster)
-    {
-        if (!cluster.Faults.TrueForAll(static fault => fault is DeployFault or UpgradeFault or CentreFault or MemoryFault)) return;
-        var lost =
-            from job in transcript.Jobs
-            from task in job.View?.Tasks ?? []
-            from attempt in task.Attempts
-            where attempt.Failure.Code == "LOST"
-            select $"{job} has lost attempt {attempt.Attempt} of task {task.Id}";
-        _violation ??= lost.FirstOrDefault();
-    }
+    public void Look(Simulator cluster) => _violation ??= (
+        from job in transcript.Jobs
+        from task in job.View?.Tasks ?? []
+        from attempt in task.Attempts
+        where attempt.Failure.Code == "LOST" && _judged.Add(job)
+        where !cluster.Evidence.WasDisrupted(job.Id, Disruption.AnyFault & ~Disruption.Down)
+        select $"{job} has lost attempt {attempt.Attempt} of task {task.Id}").FirstOrDefault();
 }

@@ -1,4 +1,8 @@
 using System.Globalization;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Schedules;
@@ -9,18 +13,25 @@ namespace Swim.Simulation.Outside;
 /// Of a schedule that catches up on all ticks, none runs early and none is left out. After the heal they are on time again. That a tick
 /// has only one run is for <see cref="EffectKeysChecker"/>.
 /// </summary>
-internal sealed class TicksChecker(Transcript transcript) : IChecker
+internal sealed class TicksChecker(Simulator simulator, Transcript transcript) : IChecker, IObserver
 {
+    public const string Schedule = "steady";
+
     /// <summary>The effect of a tick is this, followed by its time.</summary>
     public const string Prefix = "tick ";
 
     public const long PeriodMs = 5_000;
 
     private readonly List<(long Ms, HandlerCall Call)> _ticks = [];
+    private readonly Dictionary<long, WorkflowId> _runs = [];
+    private readonly List<(long FromMs, long ToMs, long WallMs)> _advances = [];
+    private long _savedWallMs;
     private int _read;
 
+    public static WorkflowId ScheduleId { get; } = new ScheduleCommand(Caller.Namespace, Schedule, ScheduleAction.Get).Id;
+
     /// <summary>Its catch-up window.</summary>
-    public required long WindowMs { get; init; }
+    public long WindowMs => Math.Min(60_000, (long)simulator.World.Forgetting.Grace.TotalMilliseconds);
 
     public string Name => "EachTickRuns";
 
@@ -45,22 +56,34 @@ internal sealed class TicksChecker(Transcript transcript) : IChecker
         var skewMs = (long)transcript.Skew.TotalMilliseconds;
         if (Ticks().FirstOrDefault(run => run.Call.TrueMs < run.Ms - skewMs).Call is { } early) return $"{early.Effect} ran at {early.At}";
         var ran = Ticks().Select(static run => run.Ms).ToHashSet();
-        for (var tick = last; tick > saved + skewMs; tick -= PeriodMs)
+        for (var tick = last; tick > Math.Max(saved, _savedWallMs); tick -= PeriodMs)
         {
-            if (!ran.Contains(tick) && !IsExcused(cluster, tick, skewMs))
+            if (!ran.Contains(tick) && !IsExcused(tick))
                 return $"the tick at {tick - ScheduleLedger.StartMs} ms has not run";
         }
 
         return null;
     }
 
-    // The next tick that has run shows until when the schedule may have stood still.
-    private bool IsExcused(Simulator cluster, long tick, long skewMs)
+    public void OnWriting(int node, Cell cell, Now now)
     {
-        var resumedMs = Ticks().Where(run => run.Ms > tick).Min(static run => run.Call.TrueMs);
-        return (resumedMs + skewMs - tick >= WindowMs && cluster.Excuses.Use(Excuse.TickBeyondWindow, resumedMs))
-            || (tick - skewMs <= transcript.LastDiskLossMs && cluster.Excuses.Use(Excuse.AllCopiesLost, tick));
+        if (cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell).Key is var key && key.Split('/') is [_, Schedule, _])
+            _runs[Timetables.TickOf(key)!.Value] = cell.Key.Workflow;
+        if (cell.Key.Workflow != ScheduleId) return;
+        if (cell.Key.Kind == CellKind.Schedule && CellPayloads.Read(cell, StoredSchedule.Read) is not null)
+            _savedWallMs = Math.Max(_savedWallMs, now.WallMs);
+        if (cell.Key.Kind != CellKind.ScheduleProgress || cell.Key.Subkey != default) return;
+        var before = Owners.Cells(simulator.Nodes[node], ScheduleId)!.Find(CellKind.ScheduleProgress, default);
+        _advances.Add((before is null ? 0 : TickOf(before), TickOf(cell), now.WallMs));
+
+        static long TickOf(Cell progress) => CellPayloads.Read(progress, ScheduleProgress.Read).TickMs;
     }
+
+    // A node may pass over a tick only if its own clock showed the tick to be outside the window.
+    private bool IsExcused(long tick) => _runs.TryGetValue(tick, out var run) && simulator.Evidence.Writes.SubmissionsOf(run).Any()
+        ? simulator.Evidence.LostAllCopies(run) && simulator.Excuses.Use(Excuse.AllCopiesLost, run)
+        : _advances.Exists(advance => advance.FromMs < tick && tick < advance.ToMs && advance.WallMs - tick >= WindowMs
+            && simulator.Excuses.Use(Excuse.TickBeyondWindow, advance));
 
     private List<(long Ms, HandlerCall Call)> Ticks()
     {

@@ -1,16 +1,15 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
-using Swim.Simulation.Faults;
+using Swim.Simulation.Evidence;
 
 namespace Swim.Simulation.Outside;
 
 /// <summary>
 /// Acknowledged work is there until it is deleted or expires. It ends, and what was meant to succeed has had its effects.
 /// </summary>
-internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
+internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evidence) : IChecker
 {
     // Nodes follow a step of their clocks within this time, unless a fault keeps them from it.
     private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(12);
@@ -26,20 +25,33 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
             .MinBy(static job => job.Submitted) is { } open)
             return $"{open} is {open.View?.State}: {TasksOf(open)}";
         var effects = transcript.Calls.ToLookup(static call => call.Run);
-        return transcript.Replaced.Concat(transcript.Jobs)
-            .Select(job => Judge(cluster, job, effects[$"{job.Id}"]) is { } wrong && !MayBeGone(cluster, job) ? $"{job} {wrong}" : null)
-            .FirstOrDefault(static wrong => wrong is not null);
+        var violations =
+            from job in transcript.Replaced.Concat(transcript.Jobs)
+            let wrong = CheckPresence(cluster, job) ?? CheckEffects(cluster, job, effects[$"{job.Id}"])
+            where wrong is not null && !MayBeGone(cluster, job)
+            select $"{job} {wrong}";
+        return violations.FirstOrDefault();
     }
 
-    private string? Judge(Simulator cluster, Job job, IEnumerable<HandlerCall> calls)
-    {
-        var isDeleted = job.MissingSince is not null && transcript.WasAsked<DeleteCommand>(job);
-        var steps = transcript.Skew + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
-        var missingSince = job.MissingSince < transcript.JoinedAt ? transcript.JoinedAt : job.MissingSince;
-        if (!isDeleted && (job.CollectedSince ?? missingSince) is { } gone
-            && gone - job.Submitted + steps < cluster.World.Forgetting.Retention)
-            return $"is not found since {gone.TotalSeconds:0.0} s";
+    private static string TasksOf(Job job) =>
+        string.Join(", ", job.View?.Tasks.Select(static task => $"{task.Id} {task.State} {task.Failure?.Code}") ?? []);
 
+    private string? CheckPresence(Simulator cluster, Job job)
+    {
+        if (job.MissingSince is not { } missingSince) return null;
+        if (evidence.Deletions.Of(job.Id).FirstOrDefault(one => one.Tombstone.At >= job.Submitted) is not { } deletion)
+            return $"is not found since {missingSince.TotalSeconds:0.0} s, but has neither expired nor been deleted on request";
+
+        // The deletion log measures the retention period by timestamps. This measures it in true time.
+        var clockError = TimeSpan.FromMilliseconds(2 * evidence.ClockErrorMsOf(job.Id))
+            + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
+        return deletion.WasRequested || deletion.Tombstone.At - job.Submitted + clockError >= cluster.World.Forgetting.Retention
+            ? null
+            : $"expired at {deletion.Tombstone.At.TotalSeconds:0.0} s";
+    }
+
+    private string? CheckEffects(Simulator cluster, Job job, IEnumerable<HandlerCall> calls)
+    {
         var due = transcript.DocumentOf(job).Effects;
         var next =
             transcript.Replaced.Append(transcript.Find(job.Id)!).FirstOrDefault(use => use.Id == job.Id && use.Submitted > job.Submitted);
@@ -50,33 +62,31 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
         return job.View?.State == WorkflowState.Succeeded || !MayFail(cluster, job) ? wrong : null;
     }
 
-    private bool MayFail(Simulator cluster, Job job) => transcript.WasAsked<CancelCommand>(job)
+    private bool MayFail(Simulator cluster, Job job) => evidence.Requests.MayHaveArrived<CancelCommand>(job.Id, job.Submitted)
         || (transcript.HasRival(job) && cluster.Excuses.Use(Excuse.KeyLostToRival, job))
-        || (HasFailedWith(job, MemoryShares.NotEnough) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job))
-        || (HasFailedWith(job, "POISONED") && MayLoseTrial(cluster, job) && cluster.Excuses.Use(Excuse.LostDuringTrial, job));
+        || (evidence.LackedMemory(job.Id) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job))
+        || (HasLostTrial(job) && cluster.Excuses.Use(Excuse.LostDuringTrial, job));
 
-    // A bystander has its first losses from the bad job beside it. An orderly stop is no loss.
-    private static bool MayLoseTrial(Simulator cluster, Job job) => job.View?.Name == "bystander"
-        ? cluster.Faults.Count > 0
-        : cluster.Faults.Count(EndsProcess) >= Losses.PlacesMax;
-
-    private static bool EndsProcess(Fault fault) => fault is CrashFault or WipeFault or RestoreFault or DecayFault or RestampFault
-        or LoseMachineFault or LosePodFault or WorkerFault { IsKilled: true };
-
-    // A loop names the error of its element in its message.
-    private static bool HasFailedWith(Job job, string code) =>
-        job.View?.Tasks.Any(task => $"{task.Failure}".Contains(code, StringComparison.Ordinal)) == true;
-
-    private static string TasksOf(Job job) =>
-        string.Join(", ", job.View?.Tasks.Select(static task => $"{task.Id} {task.State} {task.Failure?.Code}") ?? []);
+    // A bystander has its first losses from the bad job beside it. Any other job needs a crash for each of them.
+    private bool HasLostTrial(Job job)
+    {
+        if (evidence.Writes.OfRun(job.Id).FirstOrDefault(static write => write.RecordsFailure("POISONED")) is not { } end) return false;
+        var claims = evidence.Writes.Of(end.Workflow).Where(write => write.IsClaim && write.Cell.Key == end.Cell.Key && write.At < end.At);
+        return job.View?.Name == "bystander"
+            ? evidence.WasDisrupted(claims.Last(), end.At)
+            : claims.Count(claim => evidence.WasDisrupted(claim, end.At, Disruption.Crash)) >= Losses.PlacesMax;
+    }
 
     private bool MayBeGone(Simulator cluster, Job job)
     {
         if (job.MissingSince is null) return false;
-        if (transcript.DisksLostSince(job.Submitted) >= job.Copies) return cluster.Excuses.Use(Excuse.AllCopiesLost, job);
-        var taken = cluster.World.Forgetting.Grace + transcript.Skew;
-        var isKeyTaken = transcript.WasAsked<DeleteCommand>(job, before: taken)
-            || transcript.Replaced.Exists(use => use.Id == job.Id && use.Submitted < job.Submitted && use.ShownAt + taken >= job.Submitted);
-        return isKeyTaken && cluster.Faults.Count > 0 && cluster.Excuses.Use(Excuse.DeletionWins, job);
+        if (evidence.LostAllCopies(job.Id, job.Copies, job.Submitted)) return cluster.Excuses.Use(Excuse.AllCopiesLost, job);
+
+        // One node accepted the key again while another, which it didn't hear, deleted the previous use.
+        var deletions = evidence.Deletions.Of(job.Id).Select(static deletion => deletion.Tombstone).ToList();
+        var submissions = evidence.Writes.SubmissionsOf(job.Id).Where(write => write.At >= job.Submitted).ToList();
+        var hasRacedDeletion = submissions.Exists(submission => evidence.WasUninformed(submission, deletions.Contains))
+            || deletions.Exists(deletion => evidence.WasUninformed(deletion, submissions.Contains));
+        return hasRacedDeletion && cluster.Excuses.Use(Excuse.DeletionWins, job);
     }
 }

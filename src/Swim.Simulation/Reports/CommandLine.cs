@@ -1,6 +1,7 @@
 using System.Globalization;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Methods;
+using Swim.Simulation.Sabotage;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Shrinking;
 
@@ -24,6 +25,8 @@ public sealed record CommandLine
           --shrink    makes a failing run smaller and prints the command of the smallest
           --minutes   tries new seeds for so long, and shrinks the first run that fails
           --trace     every event and notice of one run on standard error
+          --sabotage  damages a random victim in everything (the default) or methods, and reports whether a checker notices:
+                      {string.Join(", ", SabotageKind.All.Select(static kind => kind.Name))}
         what a smaller run is told by:
           --without         the features that are left out of everything: Keys,History
           --keep-faults     the numbers of the faults that are kept: 3,7 or none
@@ -114,6 +117,17 @@ public sealed record CommandLine
             fault = "--minutes is for one scenario, without --seeds and --trace. --seed gives its first seed.";
         if (line.Cut.Without.Count > 0 && line.Scenarios.Any(static one => one != EverythingScenario.Scenario))
             fault = "--without is for the scenario everything.";
+        if (line.Cut.Sabotage is { } sabotage && fault.Length == 0) return line.ForSabotage(sabotage, arguments, out fault);
+        return fault.Length == 0 ? line : null;
+    }
+
+    private CommandLine? ForSabotage(SabotageKind kind, IReadOnlyList<string> arguments, out string fault)
+    {
+        var line = arguments.Contains("--scenario") ? this : this with { Scenarios = [EverythingScenario.Scenario] };
+        fault = "";
+        if (line.Scenarios.Except(kind.Scenarios).Any())
+            fault = $"--sabotage {kind.Name} needs --scenario {string.Join(" or ", kind.Scenarios.Select(static one => one.Name))}.";
+        if (Shrinks || HuntTime is not null) fault = "--sabotage can't be combined with --shrink or --minutes.";
         return fault.Length == 0 ? line : null;
     }
 
@@ -128,6 +142,7 @@ public sealed record CommandLine
         "--heal-at" => TrySeconds(value) is { } heal ? this with { Cut = Cut with { HealAt = heal } } : null,
         "--minutes" => TrySeconds(value) is { Ticks: > 0 } time ? this with { HuntTime = time * 60 } : null,
         "--without" => TryFeatures(value) is { } features ? this with { Cut = Cut with { Without = features } } : null,
+        "--sabotage" => SabotageKind.Find(value) is { } kind ? this with { Cut = Cut with { Sabotage = kind } } : null,
         "--shake" => TryNumber(value, out var shake) && shake <= int.MaxValue ? this with { Cut = Cut with { Shake = (int)shake } } : null,
         "--scenario" => WithScenarios(value.Split(',')),
         "--nodes" =>

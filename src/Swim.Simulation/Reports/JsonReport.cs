@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
 using Swim.Simulation.Scenarios;
 
 namespace Swim.Simulation.Reports;
@@ -6,6 +7,18 @@ namespace Swim.Simulation.Reports;
 /// <summary>The one line of JSON for programs.</summary>
 public static class JsonReport
 {
+    // These invariants are checked together with another one. Programs still find each under its own name.
+    private static readonly (string Invariant, string Checker)[] SharedCheckers =
+    [
+        ("AckedSurvivesCrash", "AckedSubmissionEventuallyTerminal"),
+        ("DurableSurvivesCrash", "ReplayMatchesMemory"),
+        ("HandoffKeepsEveryCell", "AllOwnersConvergeAfterHeal"),
+        ("HlcRestartMonotone", "HlcMonotone"),
+        ("MoneyBalances", "BalancedOrReported"),
+        ("OneMajorityWorker", "AtMostOneUnexpiredMajorityClaim"),
+        ("TerminalSticky", "OutcomeMovesUpOnly"),
+    ];
+
     /// <summary>One run: its object; many: those under "runs", and "ok" for all.</summary>
     public static string Line(IReadOnlyList<RunResult> runs) =>
         (runs.Count == 1 ? Of(runs[0]) : new JsonObject { ["runs"] = new JsonArray([.. runs.Select(Of)]), ["ok"] = runs.All(run => run.IsOk) }).ToJsonString();
@@ -24,6 +37,12 @@ public static class JsonReport
             ["metrics"] = new JsonObject(run.Metrics.Select(metric => KeyValuePair.Create(metric.Key, (JsonNode?)metric.Value))),
             ["ok"] = run.IsOk,
         };
+        foreach (var (invariant, checker) in SharedCheckers)
+        {
+            if (one["checks"]![checker] is { } holds) one["checks"]![invariant] = holds.DeepClone();
+        }
+
+        if (run.Sabotage is { } sabotage) one["sabotage"] = new JsonObject { ["outcome"] = sabotage.Label, ["victim"] = sabotage.Victim };
         if (run.IsOk) return one;
         one["broken"] = new JsonObject(run.Broken.Select(broken => KeyValuePair.Create(broken.Key, (JsonNode?)broken.Value)));
         one["again"] = run.Spec.Command;

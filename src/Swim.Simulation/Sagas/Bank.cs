@@ -4,13 +4,16 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Methods;
+using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Sagas;
 
 /// <summary>
 /// What really was charged and refunded, whatever the nodes believe. It acts when an attempt begins, so one that times out, is stopped or
-/// is lost has had its effect. It heeds idempotency keys, and does not remember a refund that found nothing.
+/// is lost has had its effect. It heeds idempotency keys, and does not remember a refund that found nothing. A charge on a
+/// worker goes through only when its handler returns, which may be long after its timeout.
 /// </summary>
 internal sealed class Bank(Workload work) : IObserver
 {
@@ -31,7 +34,7 @@ internal sealed class Bank(Workload work) : IObserver
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now)
     {
-        if (cell.Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cell).Outcome == WorkflowState.Succeeded)
+        if (cell.Key.Kind == CellKind.Tombstone && IsDeletedSuccess(cell.Key.Workflow))
         {
             foreach (var payment in Payments.Values.Where(payment => payment.Run == cell.Key.Workflow)) payment.IsOfDeletedSuccess = true;
         }
@@ -44,24 +47,48 @@ internal sealed class Bank(Workload work) : IObserver
     /// <inheritdoc/>
     public void OnTaskStarted(int node, StartTask task)
     {
-        var arguments = JsonNode.Parse(task.Arguments.Span)!.AsObject();
-        if (ProbeTool.Run(node, arguments) is not { IsSuccess: true } outcome) return;
+        if (!IsForBank(task.Arguments, out var arguments)) return;
+        var outcome = ProbeTool.Run(node, arguments);
+        if (outcome is { IsSuccess: false }) return;
         var value = arguments["value"]!;
         if ($"{value["act"]}" == Refund) Repay(ulong.Parse($"{value["key"]}", NumberStyles.HexNumber, null), task.IdempotencyKey, value);
-        if ($"{value["act"]}" != Charge) return;
-        var lineage = _lineages.GetValueOrDefault(task.Attempt.Workflow);
-        Payments.TryAdd(task.IdempotencyKey, new Payment(
-            task.IdempotencyKey, lineage?.Root ?? task.Attempt.Workflow, lineage?.Saga ?? 0, task.Attempt.Workflow, $"{value["task"]}",
-            $"{value["after"]}", (bool)value["undone_if_unknown"]!));
-        Payments[task.IdempotencyKey].Answers.Add($"{JsonNode.Parse(outcome.OutputJson.Span)!["n"]}");
-        Payments[task.IdempotencyKey].IsOfDeletedSuccess = false;
-        Payments[task.IdempotencyKey].ChargeTicks[node] = work.Cluster.Timeline.Ticks;
+        if ($"{value["act"]}" == Charge)
+            Take(task.Attempt, task.IdempotencyKey, value).Answers.Add($"{JsonNode.Parse(outcome!.OutputJson.Span)!["n"]}");
     }
 
     /// <inheritdoc/>
     public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome)
     {
-        if (outcome.Kind == AttemptOutcomeKind.Succeeded) Payments.GetValueOrDefault(task.IdempotencyKey)?.HasSucceeded = true;
+        if (outcome.Kind == AttemptOutcomeKind.Succeeded)
+            Payments.GetValueOrDefault(task.IdempotencyKey)?.Successes.Add((task.Attempt, work.Cluster.Elapsed));
+    }
+
+    /// <inheritdoc/>
+    public void OnFinished(SimAttempt attempt)
+    {
+        var given = attempt.Assignment.Dispatch;
+        if (attempt.End!.Kind != AttemptOutcomeKind.Succeeded || !IsForBank(given.Arguments, out var arguments)) return;
+        var payment = Take(attempt.Id, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, arguments["value"]!);
+        payment.Successes.Add((attempt.Id, work.Cluster.Elapsed));
+    }
+
+    private static bool IsForBank(ReadOnlyMemory<byte> json, out JsonObject arguments)
+    {
+        arguments = json.Span.IndexOf("\"act\""u8) < 0 ? [] : MethodJson.Read(json);
+        return arguments["value"] is JsonObject value && value.ContainsKey("act");
+    }
+
+    private bool IsDeletedSuccess(WorkflowId run) => work.Cluster.Evidence.Deletions.Of(run) is [.., { Outcome: WorkflowState.Succeeded }];
+
+    private Payment Take(AttemptId attempt, ulong key, JsonNode value)
+    {
+        var lineage = _lineages.GetValueOrDefault(attempt.Workflow);
+        Payments.TryAdd(key, new Payment(
+            key, lineage?.Root ?? attempt.Workflow, lineage?.Saga ?? 0, attempt.Workflow, $"{value["task"]}", $"{value["after"]}",
+            (bool)value["undone_if_unknown"]!));
+        Payments[key].IsOfDeletedSuccess = false;
+        Payments[key].Attempts.Add(attempt);
+        return Payments[key];
     }
 
     private void Repay(ulong key, ulong undoKey, JsonNode value)
@@ -70,7 +97,6 @@ internal sealed class Bank(Workload work) : IObserver
         if (!Payments.TryGetValue(key, out var payment)) return;
         Refunding?.Invoke(payment, value["paid"]);
         payment.Refunds.Add(undoKey);
-        payment.RefundTicks = work.Cluster.Timeline.Ticks;
     }
 }
 
@@ -88,11 +114,16 @@ internal sealed record Payment(
     /// <summary>What its attempts answered, or would have.</summary>
     public HashSet<string> Answers { get; } = [];
 
-    /// <summary>When each node last began one of them.</summary>
-    public Dictionary<int, long> ChargeTicks { get; } = [];
+    /// <summary>The attempts that have charged.</summary>
+    public List<AttemptId> Attempts { get; } = [];
 
-    /// <summary>True once an executor has seen one of them succeed.</summary>
-    public bool HasSucceeded { get; set; }
+    /// <summary>Those that their executor has seen succeed.</summary>
+    public List<(AttemptId Attempt, TimeSpan At)> Successes { get; } = [];
+
+    public bool HasSucceeded => Successes.Count > 0;
+
+    /// <summary>True for a charge on a worker. Its refund takes no output, and never fails.</summary>
+    public bool IsOnWorker => Answers.Count == 0;
 
     /// <summary>
     /// True if its order has succeeded and was deleted. One that is submitted again with the same ID owes nothing for it.
@@ -101,9 +132,6 @@ internal sealed record Payment(
 
     /// <summary>The idempotency keys under which it was paid back.</summary>
     public HashSet<ulong> Refunds { get; } = [];
-
-    /// <summary>When it was last paid back.</summary>
-    public long RefundTicks { get; set; }
 
     public override string ToString() => $"the charge {Key:x16} of {Task} in {Workflow}";
 }

@@ -32,11 +32,7 @@ internal sealed class SagaOperators(Workload work, Submission submission)
         if (_prng.Chance(150)) Within(25, Delete);
     }
 
-    private void Delete()
-    {
-        foreach (var same in work.Submissions.Where(other => other.Id.Place == submission.Id.Place)) same.DeleteAsked = true;
-        Ask(new DeleteCommand(Namespace, submission.Id));
-    }
+    private void Delete() => Ask(new DeleteCommand(Namespace, submission.Id));
 
     private void Send(OperateCommand command)
     {

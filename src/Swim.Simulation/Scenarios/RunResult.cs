@@ -2,7 +2,9 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Runs;
 using Swim.Simulation.Everything;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Sabotage;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Scenarios;
@@ -40,6 +42,12 @@ public sealed record RunResult
     /// <summary>How often the checkers used each excuse.</summary>
     internal IReadOnlyDictionary<string, long> Excuses { get; init; } = new Dictionary<string, long>();
 
+    /// <summary>How many workflows each kind of evidence applies to.</summary>
+    internal IReadOnlyDictionary<string, int> Exposed { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>What became of the sabotage; null for a run without any.</summary>
+    internal SabotageResult? Sabotage { get; init; }
+
     /// <summary>What the seed has drawn, in <c>everything</c>; else null.</summary>
     internal IReadOnlyCollection<Feature>? Features { get; init; }
 
@@ -64,6 +72,7 @@ public sealed record RunResult
             Virtual = cluster.Elapsed,
             Checks = checks,
             Excuses = cluster.Excuses.ByName,
+            Exposed = work is null ? new Dictionary<string, int>() : Exposure.Of(cluster.Evidence),
             Features = plan.Features,
             Covered = plan.Features is null ? null : Coverage.Of(cluster, plan.Features),
             Metrics = Count(cluster, plan, work),
@@ -106,7 +115,7 @@ public sealed record RunResult
         if (cluster.Deployment is not null) metrics["writers_most"] = cluster.UpNodes.Max(static node => node.Replica?.WritersMost) ?? 0;
         if (work is null) return metrics;
         metrics["submitted"] = work.Submissions.Count;
-        metrics["acked"] = work.Acked.Count();
+        metrics["acked"] = work.Submissions.Count(static submission => submission.Acked is not null) - work.ExcusedCount;
         metrics["excused"] = work.ExcusedCount;
         metrics["reads"] = work.Seen.Count;
         var merges = work.Runs.Select(run => cluster.UpNodes.Select(node => node.Replica?.Find(run)?.Merges).FirstOrDefault(static report => report is not null)).OfType<MergeReport>().ToList();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Swim.Core.Primitives;
 using Swim.Simulation.Everything;
+using Swim.Simulation.Sabotage;
 
 namespace Swim.Simulation.Scenarios;
 
@@ -31,12 +32,16 @@ public sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
     /// <summary>The features that are left out of <c>everything</c>.</summary>
     internal IReadOnlyList<Feature> Without { get; init; } = [];
 
+    /// <summary>The damage that the simulator does in order to test its checkers; null for none.</summary>
+    internal SabotageKind? Sabotage { get; init; }
+
     /// <summary>The command that does this run.</summary>
     public string Command
     {
         get
         {
             var words = new List<string> { string.Create(CultureInfo.InvariantCulture, $"./scripts/sim.sh --scenario {Scenario.Name} --nodes {Nodes} --seed {Seed}") };
+            if (Sabotage is not null) words.Add($"--sabotage {Sabotage.Name}");
             if (Without.Count > 0) words.Add($"--without {string.Join(',', Without)}");
             if (PlanNodes is { } planned && planned != Nodes) words.Add(string.Create(CultureInfo.InvariantCulture, $"--plan-nodes {planned}"));
             if (KeptFaults is { } faults) words.Add($"--keep-faults {Numbers(faults)}");

@@ -4,6 +4,7 @@ using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Network;
 using Swim.Simulation.Pods;
+using Swim.Simulation.Sabotage;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 
@@ -45,15 +46,16 @@ public static class ScenarioRunner
         if (plan.LateFrames) cluster.World.Observers.Add(new LateFrames(cluster));
         foreach (var observer in checkers.OfType<IObserver>()) cluster.World.Observers.Add(observer);
         cluster.Watchers.AddRange(checkers.OfType<IWatcher>());
+        var trial = spec.Sabotage is { } kind ? new SabotageTrial(kind, cluster, plan, checkers) : null;
         var verdicts = new Dictionary<IChecker, string?>();
         string? broken = null;
         try
         {
-            Start(cluster, plan);
-            cluster.RunUntil(() => IsBroken(cluster, checkers) || HoldsAll(cluster, checkers), plan.Within);
+            Start(cluster, plan, () => trial?.IsOver() == true);
+            cluster.RunUntil(() => trial?.IsOver() == true || IsBroken(cluster, checkers) || HoldsAll(cluster, checkers), plan.Within);
             // What comes to hold may for a moment cease to: a suspicion is no broken promise, one that never ends is. Where a run was
             // cut short, since what must hold at every moment did not, nothing is said of what had no time to come to hold.
-            var isCutShort = IsBroken(cluster, checkers);
+            var isCutShort = IsBroken(cluster, checkers) || trial?.HasNoVictim == true;
             foreach (var checker in checkers.Where(checker => checker.IsEventual)) verdicts[checker] = isCutShort ? null : checker.FindViolation(cluster);
             if (!isCutShort) work?.ReadAll(TimeSpan.FromSeconds(10));
         }
@@ -65,10 +67,11 @@ public static class ScenarioRunner
         }
 
         var checks = checkers.Select(checker => KeyValuePair.Create(checker.Name, verdicts.TryGetValue(checker, out var verdict) ? verdict : checker.FindViolation(cluster)));
-        return RunResult.Of(spec, cluster, plan, work, [.. checks, KeyValuePair.Create("NoInvariantBroken", broken)]);
+        var result = RunResult.Of(spec, cluster, plan, work, [.. checks, KeyValuePair.Create("NoInvariantBroken", broken)]);
+        return result with { Sabotage = trial?.Evaluate(result) };
     }
 
-    private static void Start(Simulator cluster, ScenarioPlan plan)
+    private static void Start(Simulator cluster, ScenarioPlan plan, Func<bool> endsEarly)
     {
         plan.Faults.Arm(cluster);
         for (var index = 0; index < plan.Workers; index++) cluster.Workers.Add(new SimWorker(cluster, index));
@@ -80,7 +83,7 @@ public static class ScenarioRunner
 
         foreach (var node in cluster.Service.Skip(plan.SeedsMissing).SkipLast(plan.Joining))
             cluster.StartNode(node.Index, starts.Between(TimeSpan.Zero, plan.StartWithin));
-        cluster.RunFor(plan.HealAt > plan.StartWithin ? plan.HealAt : plan.StartWithin);
+        cluster.RunUntil(endsEarly, plan.HealAt > plan.StartWithin ? plan.HealAt : plan.StartWithin);
         if (!plan.HealsNothing) cluster.Heal();
     }
 

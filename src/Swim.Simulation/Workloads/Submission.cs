@@ -48,9 +48,6 @@ public sealed class Submission
     /// <summary>True when somebody asked for its end.</summary>
     public bool CancelAsked { get; internal set; }
 
-    /// <summary>True when somebody asked to delete it: it need not be there.</summary>
-    public bool DeleteAsked { get; internal set; }
-
     /// <summary>True when somebody submitted another document under the same key: one of the two may be cancelled for it.</summary>
     public bool HasRival { get; internal set; }
 
@@ -59,7 +56,4 @@ public sealed class Submission
 
     /// <summary>True when the client stopped trying without knowing.</summary>
     public bool IsGivenUp { get; internal set; }
-
-    /// <summary>True while the outside model finds it missing, and so is the one to judge it.</summary>
-    internal bool IsGone { get; set; }
 }

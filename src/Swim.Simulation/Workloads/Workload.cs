@@ -73,7 +73,6 @@ public sealed class Workload
     private readonly List<Submission> _submissions = [];
     private readonly SortedDictionary<WorkflowId, ExpectedRun> _expected = [];
     private readonly List<(Submission Of, WorkflowView View)> _seen = [];
-    private readonly DiskLosses _losses;
     private readonly Acquaintances _acquaintances = new();
 
     /// <summary>Draws what to ask and puts it into the cluster's time.</summary>
@@ -83,7 +82,7 @@ public sealed class Workload
         _consistency = cluster.Draw("consistency");
         _language = cluster.Draw("language");
         cluster.Watchers.Add(_acquaintances);
-        cluster.World.Observers.Add(_losses = new DiskLosses(cluster.Timeline));
+        cluster.CollectEvidence();
         Func<int, bool, ExpectedRun> generate = plan.TellsWhoRan ? new TellingGenerator(_prng, plan.DelayMsMax).Draw : new WorkflowGenerator(_prng, plan.DelayMsMax, plan.AtMostOncePerMille).Draw;
         for (var i = 0; i < plan.Submissions; i++)
         {
@@ -105,24 +104,23 @@ public sealed class Workload
     /// <summary>All wishes, in the order in which they were drawn.</summary>
     public IReadOnlyList<Submission> Submissions => _submissions;
 
-    /// <summary>Those that were acked and must be there: all but the deleted and those that <see cref="DiskLosses"/> excuses.</summary>
+    /// <summary>Those that were acked and must be there: all but those that were rightly deleted or lost all copies.</summary>
     public IEnumerable<Submission> Acked =>
-        _submissions.Where(submission =>
-            submission is { Acked: not null, DeleteAsked: false, IsGone: false } && !_losses.Excuse(submission.Id));
+        _submissions.Where(one => one.Acked is not null && !_cluster.Evidence.Deletions.WasDeleted(one.Id) && !IsLost(one));
 
     /// <summary>
     /// True when two machines have the submission, or that which answers has never met another member; one that lost its disk so lately that others may not
     /// know it yet counts.
     /// </summary>
     internal bool HaveTwo(WorkflowId run, int answering) =>
-        Holders.HaveTwo(_cluster, run, node => _losses.WasSetBackWithin(node, ForgottenWithin), node => IsMemberFor(answering, node));
+        Holders.HaveTwo(_cluster, run, lostSince: _cluster.Elapsed - ForgottenWithin, node => IsMemberFor(answering, node));
 
     // One that has crashed while it left is off the ring until it says otherwise. The answer may only have been passed on.
     private bool IsMemberFor(int answering, SimNode node) => _acquaintances.Met(answering, node)
         && !_cluster.Nodes.Any(owner => owner.Replica?.Placement?.Find(node.Id)?.Meta.IsLeaving == true);
 
     /// <summary>How many were acked and are gone with all the disks that had them.</summary>
-    public int ExcusedCount => _submissions.Count(submission => submission.Acked is not null && _losses.Excuse(submission.Id));
+    public int ExcusedCount => _submissions.Count(submission => submission.Acked is not null && IsLost(submission));
 
     /// <summary>Everything that clients were shown, in order.</summary>
     public IReadOnlyList<(Submission Of, WorkflowView View)> Seen => _seen;
@@ -173,11 +171,13 @@ public sealed class Workload
         UnansweredReads = waiting.Count == 0 ? null : waiting.First().Value;
     }
 
+    private bool IsLost(Submission submission) =>
+        _cluster.Evidence.LostAllCopies(submission.Id) && _cluster.Excuses.Use(Excuse.AllCopiesLost, submission.Id);
+
     private void ReadEnd(Submission submission, SimNode node, SortedDictionary<WorkflowId, string> waiting) =>
         Read(submission, node, TimeSpan.Zero, reply =>
         {
-            var hasExpired = reply is Refused { Reason: RefusalReason.NotFound }
-                && _cluster.UpNodes.Any(one => one.Replica!.HasTombstone(submission.Id));
+            var hasExpired = reply is Refused { Reason: RefusalReason.NotFound } && _cluster.Evidence.Deletions.WasDeleted(submission.Id);
             if (hasExpired || (reply is Shown { View.State: var state } && state.IsTerminal())) waiting.Remove(submission.Id);
             else waiting[submission.Id] = $"n{node.Index} answered about {submission.Id} with {reply}";
             // A handler that ignores its token may report a success late, which is then undone.

@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Workloads;
@@ -30,8 +31,7 @@ public sealed class FinalAnswersStayTests
         var merged = stand.First(static view => view is { SupersededBy: null, Merges.Tasks: [{ IsSameResult: false }, ..] });
         var lost = WithOtherOutput(merged, merged.Merges!.Tasks[0].Task);
         Assert.Null(checker.FindChange([lost]));
-        work.Cluster.Faults.RemoveAll(static fault => fault is CutFault);
-        Assert.NotNull(checker.FindChange([lost]));
+        Assert.NotNull(new FinalAnswersStayChecker(work) { MergeCauses = Disruption.Crash }.FindChange([lost]));
     }
 
     [Fact]
@@ -53,8 +53,7 @@ public sealed class FinalAnswersStayTests
     public void Frozen_nodes_do_change_answers_where_attempts_end_differently() => Assert.Contains(Enumerable.Range(1, 20), static seed =>
     {
         var work = Run("flips-silent", (ulong)seed);
-        work.Cluster.Faults.Clear();
-        return new FinalAnswersStayChecker(work).FindViolation(work.Cluster) is not null;
+        return new FinalAnswersStayChecker(work) { MergeCauses = Disruption.None }.FindViolation(work.Cluster) is not null;
     });
 
     private static WorkflowView WithOtherOutput(WorkflowView view, string id) =>

@@ -8,6 +8,8 @@ namespace Swim.Simulation.Checkers.Methods;
 /// <summary>Judges the effects of one call of a run that has ended, from its executions by tool.</summary>
 internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCall call, ILookup<string, StepExecution> executions)
 {
+    private static readonly TimeSpan StepTimeMax = TimeSpan.FromSeconds(10);
+
     private readonly (MadeDecision In, DecisionInput End)? _told = ledger.LastOf(run)!.FindEnd(call.Step);
 
     private bool IsSuccessSeen => _told?.End.Kind == InputKind.Succeeded;
@@ -49,7 +51,9 @@ internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCal
         if (IsSuccessSeen || IsListed || !HasSucceeded(MethodDocuments.Charge)) return null;
 
         // A fault may have kept the success from every owner.
-        return ledger.Cluster.Faults.Count > 0 && ledger.Cluster.Excuses.Use(Excuse.StoppedStepTookEffect, Charge!.Key)
+        var mayBeUnheard = executions[MethodDocuments.Charge].Where(static one => one.Attempt.End!.Kind == AttemptOutcomeKind.Succeeded)
+            .All(one => ledger.Cluster.Evidence.WasDisrupted(one.Attempt.Id, one.At + StepTimeMax));
+        return mayBeUnheard && ledger.Cluster.Excuses.Use(Excuse.StoppedStepTookEffect, Charge!.Key)
             ? null
             : "has succeeded unseen, and is not listed";
     }

@@ -11,13 +11,14 @@ internal sealed class EarlierWinsChecker(MethodLedger ledger) : MethodChecker(le
     protected override string? OfDecision(MadeDecision made)
     {
         if (Ledger.WasDeleted(made.Run) || Ledger.Find(made.Run) is not { } run) return null;
+        var skewMs = SkewMsOf(run.Id);
         var waits = OpenWaitsOf(made);
         var received = made.ReceivedEventIds;
         var pending = run.Events.FindAll(sent => sent.Acknowledged?.At < made.At && !sent.MayBeDiscarded && !received.Contains(sent.Id));
         return First(made.Received.Select(input => input.Kind switch
         {
-            InputKind.Event when run.Events.Find(sent => sent.Id == input.EventId) is { } sent => OfSignal(sent, waits, pending),
-            InputKind.Due when waits.Exists(static wait => wait.Name.Length > 0) => OfDeadline(made.OpeningOf(input.Step), pending),
+            InputKind.Event when run.Events.Find(sent => sent.Id == input.EventId) is { } sent => OfSignal(sent, waits, pending, skewMs),
+            InputKind.Due when waits.Exists(static wait => wait.Name.Length > 0) => OfDeadline(made.OpeningOf(input.Step), pending, skewMs),
             _ => null,
         }));
     }
@@ -40,19 +41,19 @@ internal sealed class EarlierWinsChecker(MethodLedger ledger) : MethodChecker(le
     private static IEnumerable<int> CancelledBy(MadeDecision made) =>
         made.Commands.Where(static command => command.Kind == CommandKind.Cancel).Select(static command => command.Step);
 
-    private string? OfSignal(SentEvent sent, List<DecisionCommand> waits, List<SentEvent> pending)
+    private static string? OfSignal(SentEvent sent, List<DecisionCommand> waits, List<SentEvent> pending, long skewMs)
     {
-        if (AcknowledgedBefore(sent.SentTrueMs, pending) is { } older) return $"receives {sent.Id} before the older {older.Id}";
-        return waits.Find(wait => wait is { IsPoll: false, DeadlineMs: > 0 } && wait.DeadlineMs + SkewMs < sent.SentTrueMs) is { } expired
+        if (AcknowledgedBefore(sent.SentTrueMs, pending, skewMs) is { } older) return $"receives {sent.Id} before the older {older.Id}";
+        return waits.Find(wait => wait is { IsPoll: false, DeadlineMs: > 0 } && wait.DeadlineMs + skewMs < sent.SentTrueMs) is { } expired
             ? $"receives {sent.Id}, which was sent after the deadline of step {expired.Step}"
             : null;
     }
 
-    private string? OfDeadline(DecisionCommand expired, List<SentEvent> pending) =>
-        AcknowledgedBefore(expired.DeadlineMs, pending) is { } sent
+    private static string? OfDeadline(DecisionCommand expired, List<SentEvent> pending, long skewMs) =>
+        AcknowledgedBefore(expired.DeadlineMs, pending, skewMs) is { } sent
             ? $"lets step {expired.Step} expire, although {sent.Id} was acknowledged before its deadline"
             : null;
 
-    private SentEvent? AcknowledgedBefore(long timeMs, List<SentEvent> pending) =>
-        pending.Find(sent => sent.Acknowledged!.Value.TrueMs + SkewMs < timeMs);
+    private static SentEvent? AcknowledgedBefore(long timeMs, List<SentEvent> pending, long skewMs) =>
+        pending.Find(sent => sent.Acknowledged!.Value.TrueMs + skewMs < timeMs);
 }

@@ -44,7 +44,7 @@ internal sealed class EventsCountOnceChecker(MethodLedger ledger) : MethodChecke
     // Inputs that piled up before a cancellation are delivered first, which can take several decisions.
     private bool MayBeOlder(SubmittedRun run, MadeDecision made, SentAct cancel)
     {
-        var latest = cancel.AcknowledgedAt + TimeSpan.FromMilliseconds(SkewMs);
+        var latest = cancel.AcknowledgedAt + TimeSpan.FromMilliseconds(SkewMsOf(run.Id));
         var latestMs = Ledger.Cluster.TrueMs - (Ledger.Cluster.Elapsed - latest)?.TotalMilliseconds;
         return made.Request.Inputs.All(input => input.Kind switch
         {

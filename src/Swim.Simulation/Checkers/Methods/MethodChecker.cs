@@ -1,13 +1,14 @@
+using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Checkers.Methods;
 
 /// <summary>
-/// A promise of workflow methods. Each decision that is carried out and each execution is judged once, and each run after the heal. The
-/// methods return what contradicts the promise, or null.
+/// A promise of workflow methods. Each decision that is carried out and each execution is judged once, and each run after the heal or
+/// before its deletion. The methods return what contradicts the promise, or null.
 /// </summary>
-internal abstract class MethodChecker(MethodLedger ledger) : IChecker, IWatcher
+internal abstract class MethodChecker : IChecker, IWatcher
 {
     // Every node's clock is a little off.
     private const long UsualSkewMs = 200;
@@ -16,27 +17,31 @@ internal abstract class MethodChecker(MethodLedger ledger) : IChecker, IWatcher
     private int _decisions;
     private int _executions;
 
+    protected MethodChecker(MethodLedger ledger)
+    {
+        Ledger = ledger;
+        Ledger.BeforeDeletion += run => Note(run.Id, run, OfDeletedRun(run));
+    }
+
     public abstract string Name { get; }
 
     // What was broken on the way stays so, and need not be waited for.
     public bool IsEventual => _violation is null;
 
-    protected MethodLedger Ledger => ledger;
+    protected MethodLedger Ledger { get; }
 
-    protected long SkewMs => UsualSkewMs + (long)(Ledger.Cluster.Skew + Ledger.Cluster.Stepped).TotalMilliseconds;
-
-    protected virtual IEnumerable<SubmittedRun> Judged => ledger.Ended;
+    protected virtual IEnumerable<SubmittedRun> Judged => Ledger.Ended;
 
     public virtual void Look(Simulator cluster)
     {
-        foreach (var made in ledger.CarriedOut.Skip(_decisions)) Note(made.Run, made, OfDecision(made));
-        foreach (var execution in ledger.Executions.Skip(_executions))
+        foreach (var made in Ledger.CarriedOut.Skip(_decisions)) Note(made.Run, made, OfDecision(made));
+        foreach (var execution in Ledger.Executions.Skip(_executions))
         {
             if (execution.MadeBy is { } made) Note(made.Run, execution, OfExecution(execution, made));
         }
 
-        _decisions = ledger.CarriedOut.Count;
-        _executions = ledger.Executions.Count;
+        _decisions = Ledger.CarriedOut.Count;
+        _executions = Ledger.Executions.Count;
     }
 
     public string? FindViolation(Simulator cluster) =>
@@ -44,16 +49,23 @@ internal abstract class MethodChecker(MethodLedger ledger) : IChecker, IWatcher
 
     protected static string? First(IEnumerable<string?> violations) => violations.FirstOrDefault(static wrong => wrong is not null);
 
+    /// <summary>Returns how far apart the clocks that have timed the run may have been.</summary>
+    protected long SkewMsOf(WorkflowId run) => Math.Max(UsualSkewMs, 2 * Ledger.Cluster.Evidence.ClockErrorMsOf(run));
+
     protected virtual string? OfDecision(MadeDecision made) => null;
 
     protected virtual string? OfExecution(StepExecution execution, MadeDecision made) => null;
 
     protected virtual string? OfRun(SubmittedRun run) => null;
 
-    protected virtual bool IsExcused(SubmittedRun run) => ledger.Losses.Excuses(run.Id);
+    protected virtual string? OfDeletedRun(SubmittedRun run) => OfRun(run);
+
+    protected virtual bool IsExcused(SubmittedRun run) => HasLostQuorum(run.Id);
 
     protected void Note(WorkflowId run, object subject, string? wrong)
     {
-        if (wrong is not null && !ledger.Losses.Excuses(run)) _violation ??= $"{subject} {wrong}";
+        if (wrong is not null && !HasLostQuorum(run)) _violation ??= $"{subject} {wrong}";
     }
+
+    private bool HasLostQuorum(WorkflowId run) => Ledger.Cluster.Evidence.LostQuorum(run) && Ledger.Cluster.Excuses.Use(Excuse.QuorumLost, run);
 }

@@ -29,6 +29,8 @@ internal sealed class RunsEndChecker(MethodLedger ledger, string prefix = "") : 
         return Ledger.WasDeleted(run.Id) ? null : OfEnd(run, view);
     }
 
+    protected override string? OfDeletedRun(SubmittedRun run) => Judged.Contains(run) ? OfEnd(run, run.View!) : null;
+
     private string? OfEnd(SubmittedRun run, WorkflowView view)
     {
         var hasSucceeded = view.State == WorkflowState.Succeeded;
@@ -46,5 +48,6 @@ internal sealed class RunsEndChecker(MethodLedger ledger, string prefix = "") : 
     private bool MayBeMissing(SubmittedRun run) =>
         Ledger.WasDeleted(run.Id)
         || (Ledger.HeadOf(run) is null
-            && (!run.IsAcknowledged || (Ledger.Losses.HasLostDisk && Ledger.Cluster.Excuses.Use(Excuse.AllCopiesLost, run.Id))));
+            && (!run.IsAcknowledged
+                || (Ledger.Cluster.Evidence.LostAllCopies(run.Id) && Ledger.Cluster.Excuses.Use(Excuse.AllCopiesLost, run.Id))));
 }

@@ -2,7 +2,9 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Sagas;
 using Swim.Simulation.Workloads;
 
@@ -10,18 +12,28 @@ namespace Swim.Simulation.Checkers.Sagas;
 
 /// <summary>
 /// In the end, no saga that has succeeded has a refund. Each charge of one that has not is refunded, or its workflow shows why not.
+/// A saga that is deleted before the end is checked just before that.
 /// </summary>
 internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChecker
 {
+    // Without faults, the result of an attempt is stored on two disks within this time.
+    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(1);
+
+    private string? _violation;
+
     /// <inheritdoc/>
     public string Name => "BalancedOrReported";
 
     /// <inheritdoc/>
-    public bool IsEventual => true;
+    public bool IsEventual => _violation is null;
+
+    private FaultEvidence Evidence => work.Cluster.Evidence;
 
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster)
     {
+        if (_violation is not null) return _violation;
+        if (cluster.Workers.Exists(static worker => worker.IsBusy)) return "a handler still runs";
         foreach (var payments in bank.Payments.Values.GroupBy(static payment => payment.Run))
         {
             var owner = cluster.Owners.Of(payments.Key).FirstOrDefault(static node => node.IsUp)?.Replica;
@@ -32,6 +44,12 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
         }
 
         return null;
+    }
+
+    public void OnDeleting(SimNode node, WorkflowCells root)
+    {
+        foreach (var payment in bank.Payments.Values.Where(payment => payment.Run == root.Id))
+            _violation ??= Judge(payment, root, node.Replica!.Peek(root.Id)!);
     }
 
     // By its tasks alone: true where it has succeeded, null for an element that the workflow does not follow.
@@ -45,18 +63,23 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
     private string? Judge(Payment payment, WorkflowCells root, WorkflowView view)
     {
         var hasSucceeded = HasSucceeded(payment, root);
+        var shown = view.Facts?.Rollback?.Effects.FirstOrDefault(effect => effect.Key == payment.Key);
         if (payment.Refunds.Count > 0)
-            return hasSucceeded == true && !IsRefundLost(payment) ? $"{payment} was refunded, and its saga has succeeded" : null;
+        {
+            var wrong = hasSucceeded == true ? "and its saga has succeeded" : shown is null ? $"which {view.Id} doesn't show" : null;
+            return wrong is null || IsRefundLost(payment) ? null : $"{payment} was refunded, {wrong}";
+        }
+
         if (hasSucceeded == true || (root.Cause == StopCause.KeepEffects && Use(Excuse.EffectsKept, payment))) return null;
         // An element that nothing follows stays if it has succeeded.
         if (hasSucceeded is null && root.Cause != StopCause.RolledBack && HasEverSucceeded(payment, root)
             && Use(Excuse.ElementStays, payment)) return null;
-        var shown = view.Facts?.Rollback?.Effects.FirstOrDefault(effect => effect.Key == payment.Key);
+
         // The success of an attempt may be lost with its executor.
-        var isUnknown = !payment.HasSucceeded || work.Cluster.Faults.Exists(static fault => fault is not CutFault and not MendFault);
+        var isUnknown = payment.Successes.TrueForAll(success => Evidence.WasDisrupted(success.Attempt, success.At + ReportTime));
         var isExcused = shown?.Standing switch
         {
-            EffectStanding.Failed => Use(Excuse.UndoFailed, payment),
+            EffectStanding.Failed => !payment.IsOnWorker && Use(Excuse.UndoFailed, payment),
             EffectStanding.Waived => Use(Excuse.UndoWaived, payment),
             EffectStanding.Owed => view.Facts!.Rollback!.Failed > 0 && Use(Excuse.UndoHeldBack, payment),
             // Where the undo also runs for an unknown effect, it must have run.
@@ -70,11 +93,13 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
     }
 
     private bool IsChargeLost(Payment payment) =>
-        payment.ChargeTicks.All(charge => DiskLosses.Of(work.Cluster).WasLostSince(charge.Key, charge.Value))
-        && Use(Excuse.EffectLostWithDisk, payment);
+        payment.Attempts.TrueForAll(attempt => Evidence.Writes.ClaimOf(attempt)?.IsLost == true) && Use(Excuse.EffectLostWithDisk, payment);
 
     private bool IsRefundLost(Payment payment) =>
-        DiskLosses.Of(work.Cluster).AnySince(payment.RefundTicks) && Use(Excuse.EffectLostWithDisk, payment);
+        Evidence.Writes.OfRun(payment.Run).Any(write => write is { Kind: CellKind.Effect, IsLost: true } && IsAbout(write, payment))
+        && Use(Excuse.EffectLostWithDisk, payment);
+
+    private static bool IsAbout(TrackedWrite effect, Payment payment) => effect.Cell.Key.Subkey.B == payment.Key;
 
     private bool Use(Excuse excuse, Payment payment) => work.Cluster.Excuses.Use(excuse, payment.Key);
 

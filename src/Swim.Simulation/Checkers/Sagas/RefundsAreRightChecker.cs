@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Sagas;
 
@@ -54,16 +55,18 @@ internal sealed class RefundsAreRightChecker : IChecker, IObserver
 
     private void OnRefunding(Payment payment, JsonNode? paid)
     {
+        if (payment.IsOnWorker) return;
         if (paid is null ? !payment.IsUndoneIfUnknown : !payment.Answers.Contains($"{paid}"))
             _violation ??= $"the refund of {payment} was given {paid?.ToString() ?? "no output"}";
         if (_bank.Payments.Values.Count(other => IsBeside(other, payment.Task)) != 1) return;
         var later = _bank.Payments.Values.FirstOrDefault(other => other.Workflow == payment.Workflow && other.After == payment.Task
             && other is { HasSucceeded: true, Refunds.Count: 0 } && !_waived.Contains(other.Key));
         if (later is null) return;
-        var wasUnknown = _cluster.Faults.Count > 0 && _knownSuccesses.GetValueOrDefault(payment.Key)?.Contains(later.Key) == false;
+        var wasUnknown = later.Successes.TrueForAll(success => _cluster.Evidence.WasDisrupted(success.Attempt, _cluster.Elapsed))
+            && _knownSuccesses.GetValueOrDefault(payment.Key)?.Contains(later.Key) == false;
         if (wasUnknown && _cluster.Excuses.Use(Excuse.EffectUnknown, later.Key)) return;
 
-        var wasSplit = _cluster.Faults.Exists(static fault => fault is SeedsFault or CutFault { OnlyPackets: false });
+        var wasSplit = _cluster.Evidence.Diverged(payment.Run, Disruption.Partition);
         if (wasSplit && _cluster.Excuses.Use(Excuse.UndoneOutOfOrder, payment.Key)) return;
         _violation ??= $"{payment} was refunded before {later}";
 

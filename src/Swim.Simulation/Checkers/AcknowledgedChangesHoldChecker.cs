@@ -1,0 +1,77 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Workflows.Control;
+using Swim.Simulation.Evidence;
+
+namespace Swim.Simulation.Checkers;
+
+/// <summary>
+/// A signal or a cancellation is on disk when it is acknowledged. A cancelled workflow starts only cleanup tasks, and isn't shown as
+/// running again. Other checkers derive what must happen from the stored cells, and this one ties those to what clients were told.
+/// </summary>
+internal sealed class AcknowledgedChangesHoldChecker(Simulator simulator) : IChecker, IObserver
+{
+    // Without faults, a change reaches all owners within this time.
+    private static readonly TimeSpan ReplicationTime = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<WorkflowId, TimeSpan> _cancellations = [];
+    private string? _violation;
+
+    public string Name => "AcknowledgedChangesHold";
+
+    public bool IsEventual => false;
+
+    private FaultEvidence Evidence => simulator.Evidence;
+
+    public string? FindViolation(Simulator cluster) => _violation;
+
+    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) => _violation ??= (command, reply) switch
+    {
+        (SignalCommand signal, Submitted) => CheckSignal(signal),
+        (CancelCommand cancel, CancelAccepted { State: var state }) when !state.IsTerminal() => CheckCancellation(cancel.Id),
+        (GetCommand get, Shown { View.State: WorkflowState.Running }) => CheckRunning(get.Id, askedAt),
+        _ => null,
+    };
+
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (!_cancellations.ContainsKey(cell.Key.Workflow) || Evidence.Writes.Find(cell) is not { IsClaim: true }) return;
+        var cells = Owners.Cells(simulator.Nodes[node], cell.Key.Workflow)!;
+        var task = cells.Definition!.Tasks[(int)cell.Key.Subkey.A];
+        if (cells is { Phase: WorkflowPhase.Cancelling, Definition.Method: null } && task.Flow.Section == Section.Tasks)
+            _violation ??= $"n{node} started task {task.Id} of {cells.Id}, which it knew to be cancelled";
+    }
+
+    private string? CheckSignal(SignalCommand signal)
+    {
+        var key = new Subkey(StableHash.Of(signal.Name), StableHash.Of(signal.EventId));
+        return Evidence.Writes.OfRun(signal.Id).Any(write => write.Kind == CellKind.Event && write.Cell.Key.Subkey with { C = 0 } == key)
+            ? null
+            : $"signal {signal.EventId} for {signal.Id} was acknowledged, but no node has stored it";
+    }
+
+    private string? CheckCancellation(WorkflowId id)
+    {
+        _cancellations[id] = simulator.Elapsed;
+        return StopsOf(id).Any() ? null : $"the cancellation of {id} was acknowledged, but no node has stored it";
+    }
+
+    private string? CheckRunning(WorkflowId id, TimeSpan askedAt)
+    {
+        if (!_cancellations.TryGetValue(id, out var acknowledgedAt) || askedAt < acknowledgedAt + ReplicationTime) return null;
+        var stops = StopsOf(id).ToList();
+        var mayBeReopened = Evidence.Requests.MayHaveArrived<RetryCommand>(Evidence.Writes.RootOf(id), stops[0].At);
+        if (mayBeReopened || Evidence.Deletions.WasDeleted(id)) return null;
+        if (stops.Exists(static stop => stop.IsLost) && simulator.Excuses.Use(Excuse.EffectLostWithDisk, id)) return null;
+        var holders = Evidence.Writes.SubmissionsOf(id).SelectMany(static write => write.Disks).Append(stops[0].Node);
+        var mayBeStale = holders.Any(node => Evidence.Disruptions.Affected(node, askedAt, simulator.Elapsed));
+        return mayBeStale && simulator.Excuses.Use(Excuse.OtherSideContinues, id)
+            ? null
+            : $"{id} is shown as running at {simulator.Elapsed}, although its cancellation was acknowledged at {acknowledgedAt}";
+    }
+
+    private IEnumerable<TrackedWrite> StopsOf(WorkflowId id) =>
+        Evidence.Writes.Of(id).Where(static write => write.Kind is CellKind.Phase or CellKind.PhaseEntered);
+}

@@ -1,0 +1,104 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Sagas;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Nodes;
+
+namespace Swim.Simulation.Evidence;
+
+/// <summary>A tombstone that had a valid reason, with the final state of its run.</summary>
+internal sealed record Deletion(TrackedWrite Tombstone, WorkflowState Outcome, bool WasRequested);
+
+/// <summary>
+/// Decides whether each tombstone is justified. A run may be deleted only after it has finished, and then only at a client's request or
+/// after its retention period. Any other tombstone is a violation, and excuses nothing.
+/// </summary>
+internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, RequestLog requests) : IObserver
+{
+    private const long UsualSkewMs = 200;
+
+    private readonly Dictionary<WorkflowId, List<Deletion>> _justified = [];
+    private readonly HashSet<WorkflowId> _announced = [];
+
+    /// <summary>
+    /// Raised just before a run is first deleted, if the deleting node has all of its writes. This is the last chance to check the run.
+    /// </summary>
+    public event Action<SimNode, WorkflowCells>? Deleting;
+
+    /// <summary>Describes the first tombstone that wasn't justified.</summary>
+    public string? Violation { get; private set; }
+
+    /// <summary>Returns the justified deletions of the workflow's top-level run, oldest first.</summary>
+    public IReadOnlyList<Deletion> Of(WorkflowId workflow) => _justified.GetValueOrDefault(writes.RootOf(workflow)) ?? [];
+
+    public bool WasDeleted(WorkflowId workflow, TimeSpan since = default) => Of(workflow) is [.., var last] && last.Tombstone.At >= since;
+
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind != CellKind.Tombstone || Owners.Cells(cluster.Nodes[node], cell.Key.Workflow) is not { } cells) return;
+        var tombstone = writes.Find(cell)!;
+        var isRequested = requests.MayHaveArrived<DeleteCommand>(cells.RootId, cluster.Elapsed);
+        var wrong = cells.Lineage is null ? CheckRun(tombstone, cells, isRequested) : CheckChild(node, cells, isRequested);
+        if (wrong is not null)
+        {
+            Violation ??= $"n{node} deleted {cells.Id} at {cluster.Elapsed.TotalSeconds:0.000} s {wrong}";
+            return;
+        }
+
+        // A requested deletion begins with the children.
+        if ((isRequested || cells.Lineage is null) && cells.Root is { IsOpen: false } root) Announce(tombstone, root);
+        if (cells.Lineage is null) _justified[cells.Id] = [.. Of(cells.Id), new Deletion(tombstone, cells.Run!.Outcome, isRequested)];
+    }
+
+    private void Announce(TrackedWrite tombstone, WorkflowCells root)
+    {
+        if (_announced.Add(root.Id) && !tombstone.Missed.Any(missed => writes.AreOfOneRun(missed.Workflow, root.Id)))
+            Deleting?.Invoke(cluster.Nodes[tombstone.Node], root);
+    }
+
+    private string? CheckRun(TrackedWrite tombstone, WorkflowCells cells, bool isRequested)
+    {
+        if (cells.Run?.Outcome.IsTerminal() != true) return "before it had finished";
+        if (isRequested) return null;
+        if (CheckExpiry(tombstone, cells) is { } early) return early;
+        if (WasDeleted(cells.Id)) return null;
+
+        // The run must also have expired by what the other nodes have stored.
+        var merged = new Bucket(cells.Bucket);
+        var unknown = tombstone.Missed.Where(missed => missed.Workflow == cells.Id && missed.Disks.Count > 0).ToList();
+        if (unknown.Count == 0) return null;
+        foreach (var cell in cells.All.Concat(unknown.Select(static missed => missed.Cell))) merged.Merge(cell);
+        if (merged.Find(cells.Id) is not { } whole || CheckExpiry(tombstone, whole) is not { } wrong) return null;
+        var isOfAnotherUse = unknown.Exists(missed => missed.Kind == CellKind.Definition && IsAcceptedAgain(missed, tombstone, cells));
+        return isOfAnotherUse && cluster.Excuses.Use(Excuse.DeletionWins, cells.Id) ? null : $"{wrong} on n{unknown[^1].Node}";
+    }
+
+    // A stand-in that lacks the finished run, or a node of another cluster, may have accepted the same key.
+    private bool IsAcceptedAgain(TrackedWrite submission, TrackedWrite tombstone, WorkflowCells cells) =>
+        cells.All.All(cell => writes.Find(cell)?.At <= submission.At)
+        || cluster.Nodes[tombstone.Node].Replica!.Placement!.Find(submission.Cell.Node) is null;
+
+    private string? CheckExpiry(TrackedWrite tombstone, WorkflowCells cells)
+    {
+        if (cells.Run?.Outcome.IsTerminal() != true) return "while it was unfinished";
+        var ageMs = tombstone.Cell.Timestamp.PhysicalMs - cells.All.Max(static cell => cell.Timestamp).PhysicalMs;
+        var retention = cells.Definition!.Retention ?? cluster.World.Forgetting.Retention;
+        return ageMs + UsualSkewMs < retention.TotalMilliseconds ? $"without a request, {ageMs} ms after its last change" : null;
+    }
+
+    private string? CheckChild(int node, WorkflowCells child, bool isRequested)
+    {
+        var isOrphan = child.Parent is null && (WasDeleted(child.Id) || writes.SubmissionsOf(child.Lineage!.Parent).Any(IsLost));
+        if (isOrphan || (isRequested && child.Root is { IsOpen: false })) return null;
+
+        // A node that is short of memory deletes the compensations that have finished.
+        var isSpentUndo = !child.IsOpen && child.AndAncestors().Any(static one => one.IsUndo);
+        var hasLimit = cluster.Nodes[node].Replica!.Internals().Call.Settings.MemoryBytes < MemoryShares.Unbounded;
+        return isSpentUndo && hasLimit ? null : $"although {child.RootId}, to which it belongs, is kept";
+
+        static bool IsLost(TrackedWrite submission) => submission.IsLost;
+    }
+}

@@ -1,0 +1,110 @@
+using Swim.Core.Cells;
+using Swim.Core.Kernel;
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Nodes;
+
+namespace Swim.Simulation.Evidence;
+
+/// <summary>Follows each write from disk to disk, by reading the logs. A crash destroys nothing that was synced.</summary>
+internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObserver, IWatcher
+{
+    private readonly NodeDisk[] _disks = [.. cluster.Nodes.Select(static _ => new NodeDisk())];
+
+    /// <summary>True if a crash would take nothing from a node that is up.</summary>
+    public bool IsSynced(SimNode node) => _disks[node.Index].Unsynced.Count == 0 && !node.Replica!.HasOpenTurn;
+
+    /// <summary>True if the node's disk was wiped, damaged or replaced with an older copy at or after that time.</summary>
+    public bool WasLostSince(int node, TimeSpan time) => _disks[node].LostAt >= time;
+
+    public void OnAppended(int node, ReadOnlyMemory<byte> record) => _disks[node].Unsynced.Enqueue(LoggedRecord.Read(record));
+
+    public void OnSynced(int node, long records)
+    {
+        for (; records > 0 && _disks[node].Unsynced.TryDequeue(out var record); records--)
+        {
+            _disks[node].Position++;
+            foreach (var write in record.DroppedBuckets.SelectMany(writes.InBucket)) write.Disks.Remove(node);
+            foreach (var write in record.Frames.SelectMany(static frame => frame.Cells).Select(writes.Find).OfType<TrackedWrite>())
+            {
+                write.WasDurable = true;
+                write.Disks.Add(node);
+            }
+        }
+    }
+
+    // A record may have reached the disk although its node didn't live to see that.
+    public void OnRecovered(int node, long position)
+    {
+        OnSynced(node, position - _disks[node].Position);
+        _disks[node].Unsynced.Clear();
+        _disks[node].Position = position;
+    }
+
+    public void OnBackup(int node) => _disks[node].InBackup = [.. On(node)];
+
+    public void OnDiskSetBack(int node, bool toBackup)
+    {
+        var restored = toBackup ? _disks[node].InBackup : [];
+        _disks[node].Unsynced.Clear();
+        foreach (var write in Lose(node, On(node).Except(restored))) write.WasRolledBack |= toBackup;
+        foreach (var write in restored)
+        {
+            write.WasRestored = true;
+            write.Disks.Add(node);
+        }
+    }
+
+    public void OnDecayed(int node) => _disks[node].InDamagedLog.AddRange(Lose(node, On(node)));
+
+    public void OnHistoryDamaged(int node) => Lose(node, On(node).Where(write =>
+        cluster.Nodes[node].LastReplica?.FindInMemory(Buckets.BucketOf(write.Workflow.Place)) is { } bucket
+        && bucket.Sealed?.MayHave(write.Workflow.Place) == true));
+
+    public void Look(Simulator cluster)
+    {
+        foreach (var node in cluster.Nodes)
+        {
+            var disk = _disks[node.Index];
+
+            // A pod that crashes while it terminates never starts again, although its disk is wiped only later.
+            if (node is { HasVanished: true, IsUp: false, HasLeft: false }) Lose(node.Index, On(node.Index));
+            if (node.Replica is not { } replica) continue;
+            foreach (var survivor in disk.InDamagedLog.Where(write => Holds(replica, write.Cell))) survivor.Disks.Add(node.Index);
+            disk.InDamagedLog.Clear();
+        }
+    }
+
+    private static bool Holds(ReplicaCore replica, Cell cell) =>
+        replica.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0;
+
+    private IEnumerable<TrackedWrite> On(int node) => writes.All.Where(write => write.Disks.Contains(node));
+
+    private List<TrackedWrite> Lose(int node, IEnumerable<TrackedWrite> affected)
+    {
+        var lost = affected.ToList();
+        _disks[node].LostAt = cluster.Elapsed;
+        foreach (var write in lost)
+        {
+            write.Disks.Remove(node);
+            write.LostDisks.Add(node);
+        }
+
+        return lost;
+    }
+
+    private sealed class NodeDisk
+    {
+        /// <summary>The position of the last synced record. <see cref="Unsynced"/> has the records after it.</summary>
+        public long Position { get; set; }
+
+        public Queue<LoggedRecord> Unsynced { get; } = [];
+
+        public List<TrackedWrite> InBackup { get; set; } = [];
+
+        /// <summary>These count as destroyed until the next start shows which of them have survived.</summary>
+        public List<TrackedWrite> InDamagedLog { get; } = [];
+
+        public TimeSpan? LostAt { get; set; }
+    }
+}

@@ -1,0 +1,22 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Simulation.Evidence;
+
+/// <summary>Records the changes that clients have requested, whatever the response: one owner may do what another rejects.</summary>
+internal sealed class RequestLog(Simulator cluster) : IObserver
+{
+    // No fault keeps a request on its way for longer.
+    private static readonly TimeSpan RequestLifetime = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<(WorkflowId Workflow, Type Command), TimeSpan> _lastSent = [];
+
+    /// <summary>True if such a request for the workflow may have reached a node at or after that time.</summary>
+    public bool MayHaveArrived<T>(WorkflowId workflow, TimeSpan since)
+        where T : WorkflowCommand => _lastSent.TryGetValue((workflow, typeof(T)), out var sent) && sent + RequestLifetime >= since;
+
+    public void OnAsked(Command command)
+    {
+        if (command is WorkflowCommand { IsRead: false } change) _lastSent[(change.Id, change.GetType())] = cluster.Elapsed;
+    }
+}

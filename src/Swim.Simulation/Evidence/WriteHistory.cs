@@ -1,0 +1,105 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
+
+namespace Swim.Simulation.Evidence;
+
+/// <summary>Records every write of every node, and finds the writes of a workflow or of a whole run.</summary>
+internal sealed class WriteHistory(Simulator cluster) : IObserver
+{
+    private readonly Dictionary<(int Bucket, Dot Dot), TrackedWrite> _byDot = [];
+    private readonly Dictionary<int, List<TrackedWrite>> _byBucket = [];
+    private readonly Dictionary<WorkflowId, List<TrackedWrite>> _byWorkflow = [];
+    private readonly Dictionary<ulong, HashSet<WorkflowId>> _byRootPlace = [];
+    private readonly Dictionary<WorkflowId, WorkflowId> _roots = [];
+    private readonly Dictionary<(int Node, int Bucket), ReplicaLag> _lags = [];
+
+    public IEnumerable<TrackedWrite> All => _byBucket.Values.SelectMany(static writes => writes);
+
+    /// <summary>The top-level workflows that any node has stored.</summary>
+    public IEnumerable<WorkflowId> Runs => _byWorkflow.Keys.Where(id => !_roots.ContainsKey(id) && SubmissionsOf(id).Any());
+
+    public TrackedWrite? Find(Cell cell) => _byDot.GetValueOrDefault((BucketOf(cell.Key.Workflow), cell.Dot));
+
+    public WorkflowId RootOf(WorkflowId workflow) => _roots.GetValueOrDefault(workflow, workflow);
+
+    public IReadOnlyList<TrackedWrite> InBucket(int bucket) => _byBucket.GetValueOrDefault(bucket) ?? [];
+
+    /// <summary>Returns the durable writes of one workflow, oldest first.</summary>
+    public IEnumerable<TrackedWrite> Of(WorkflowId workflow) =>
+        _byWorkflow.GetValueOrDefault(workflow)?.Where(static write => write.WasDurable) ?? [];
+
+    /// <summary>Returns the durable writes of the workflow's whole tree, and of the trees that compete for its idempotency key.</summary>
+    public IEnumerable<TrackedWrite> OfRun(WorkflowId workflow) =>
+        _byRootPlace.GetValueOrDefault(RootOf(workflow).Place)?.SelectMany(Of) ?? [];
+
+    public bool AreOfOneRun(WorkflowId one, WorkflowId other) => RootOf(one).Place == RootOf(other).Place;
+
+    /// <summary>There are several if two owners accepted the workflow, or if its key was used again.</summary>
+    public IEnumerable<TrackedWrite> SubmissionsOf(WorkflowId workflow) =>
+        Of(workflow).Where(static write => write.Kind == CellKind.Definition);
+
+    public TrackedWrite? ClaimOf(AttemptId attempt) => Of(attempt.Workflow).FirstOrDefault(write =>
+        write.IsClaim && write.Cell.Timestamp.Value == attempt.Token && write.Cell.Key.Subkey.A == (ulong)attempt.Task);
+
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        var (id, number) = (cell.Key.Workflow, BucketOf(cell.Key.Workflow));
+        if (cluster.Nodes[node].Replica is not { Placement: { } placement } replica) return;
+        var write = new TrackedWrite(cell, node, cluster.Elapsed)
+        {
+            ClockErrorMs = Math.Max(Math.Abs(now.WallMs - cluster.TrueMs), Math.Abs(cell.Timestamp.PhysicalMs - cluster.TrueMs)),
+            Missed = FindMissed(node, replica.FindInMemory(number)!),
+            HadQuorumOfOne = number != Buckets.System && IsQuorumOfOne(placement, number),
+        };
+        _byDot[(number, cell.Dot)] = write;
+        GetOrAdd(_byBucket, number).Add(write);
+        GetOrAdd(_byWorkflow, id).Add(write);
+        if (cell.Key.Kind == CellKind.Lineage) _roots[id] = CellPayloads.Read(cell, Lineage.Read).Root;
+        GetOrAdd(_byRootPlace, RootOf(id).Place).Add(id);
+    }
+
+    public void OnRestamped(int node)
+    {
+        foreach (var write in All.Where(write => write.Cell.Timestamp.PhysicalMs >= cluster.TrueMs)) write.WasRestamped = true;
+    }
+
+    private static int BucketOf(WorkflowId id) => id == SystemCells.Id ? Buckets.System : Buckets.BucketOf(id.Place);
+
+    private static TValue GetOrAdd<TKey, TValue>(Dictionary<TKey, TValue> dictionary, TKey key)
+        where TKey : notnull
+        where TValue : new() => dictionary.TryGetValue(key, out var value) ? value : dictionary[key] = new TValue();
+
+    // One of two owners decides alone after the other has shut down gracefully.
+    private static bool IsQuorumOfOne(Placement placement, int bucket) => placement.Map.HomeOwners(bucket) switch
+    {
+        [var one, var other] => placement.Find(one)?.Meta.IsDraining == true || placement.Find(other)?.Meta.IsDraining == true,
+        var owners => owners.Length < 2,
+    };
+
+    private static bool Knows(Bucket bucket, Cell cell) => bucket.Context.Contains(cell.Dot)
+        || bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0;
+
+    private TrackedWrite[] FindMissed(int node, Bucket bucket)
+    {
+        // A restart or a handoff replaces the node's bucket, and the new one may know less.
+        if (!_lags.TryGetValue((node, bucket.Number), out var lag) || lag.Bucket != bucket)
+            _lags[(node, bucket.Number)] = lag = new ReplicaLag(bucket);
+        var writes = InBucket(bucket.Number);
+        while (lag.Compared < writes.Count) lag.Missing.Add(writes[lag.Compared++]);
+        lag.Missing.RemoveAll(write => Knows(bucket, write.Cell));
+        return [.. lag.Missing];
+    }
+
+    private sealed class ReplicaLag(Bucket bucket)
+    {
+        public Bucket Bucket => bucket;
+
+        /// <summary>The number of writes to the bucket that are either known to this replica or listed as missing.</summary>
+        public int Compared { get; set; }
+
+        public List<TrackedWrite> Missing { get; } = [];
+    }
+}

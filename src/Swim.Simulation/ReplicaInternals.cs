@@ -1,0 +1,12 @@
+using System.Runtime.CompilerServices;
+using Swim.Core.Kernel;
+using Swim.Core.Runs;
+
+namespace Swim.Simulation;
+
+/// <summary>Gives the simulator access to the inside of a replica, so that the product needs no hook for that.</summary>
+internal static class ReplicaInternals
+{
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Parts")]
+    public static extern ReplicaParts Internals(this ReplicaView replica);
+}
