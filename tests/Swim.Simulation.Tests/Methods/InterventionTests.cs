@@ -37,6 +37,22 @@ public sealed class InterventionTests
     }
 
     [Fact]
+    public void After_an_outage_a_cancellation_does_not_overtake_a_signal_that_arrived_during_a_delay()
+    {
+        var cluster = new MethodCluster(1);
+        var order = cluster.Submit(Sleep, AwaitApproval, AwaitApproval);
+        cluster.Await(() => cluster.Ledger.Decisions.Any());
+        cluster.Simulator.MethodWorkers[0].Crash(TimeSpan.FromSeconds(20));
+        var signal = order.Signal();
+        cluster.Run(10);
+
+        order.Cancel();
+
+        cluster.AssertPromises();
+        Assert.Equal([signal.Id], cluster.Ledger.LastOf(order.Run)!.ReceivedEventIds);
+    }
+
+    [Fact]
     public void Force_ends_a_tree_without_its_code_and_undoes_its_charges()
     {
         var (cluster, order) = BeginTree();

@@ -85,7 +85,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     {
         InputKind.Event => false,
         InputKind.Due => first.Kind == InputKind.Due && DeadlineOf(first) == DeadlineOf(input),
-        _ => first.Kind != InputKind.Event || journal.Inbox.UnreceivedCount == 1,
+        _ when first.Kind == InputKind.Event => journal.Inbox.UnreceivedCount == 1,
+        _ => journal.Inbox.UnreceivedCount == 0 || (first.Kind != InputKind.Due && input.Kind != InputKind.Cancelled),
     };
 
     private long DeadlineOf(DecisionInput due) => journal.FindStep(due.Step)!.DeadlineMs;
