@@ -1,3 +1,4 @@
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
@@ -19,6 +20,11 @@ internal sealed class AcknowledgmentVeto(TimeSpan silence)
     public static bool NeedsFlag(Command command, Submitted reply, MembersSnapshot members, NodeId self) =>
         (reply.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local })
         || !ReachesMost(members, self);
+
+    /// <summary>True for the answer to a forwarded job that has too few copies. A flag on the forwarder wouldn't protect it.</summary>
+    public static bool NeedsFlag(PeerMessage message, ReplicaView replica) =>
+        message is ForwardAnswer { Reply: Submitted { Acked: < AckLevel.K, Id: var id } }
+        && replica.Find(id)?.Submission?.Ack is not (AckLevel.Hinted or AckLevel.Local);
 
     // This node's own vote breaks a tie among the others.
     public static bool ReachesMost(MembersSnapshot members, NodeId self) =>

@@ -5,8 +5,10 @@ namespace Swim.Core.Kernel;
 /// <summary>Rejects a submission that would wait too long, judging by the number that wait and the recent rate of answers.</summary>
 internal sealed class Admission(long bytesMax = Admission.BytesMax)
 {
-    // Always may wait however slow the answers are. Burst may wait while none has waited long, since an idle node has no useful rate.
+    /// <summary>The number of submissions that may wait however slow the answers are.</summary>
     public const int Always = 64;
+
+    /// <summary>The number that may wait while none has waited long, since an idle node has no useful rate.</summary>
     public const int Burst = 5_000;
     public const long BytesMax = 256L << 20;
     private const int Slots = 8;

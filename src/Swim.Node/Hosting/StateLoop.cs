@@ -120,6 +120,9 @@ internal sealed class StateLoop : IDisposable
     /// <summary>What the core is working on.</summary>
     public InHand InHand => _replica.InHand;
 
+    /// <summary>Protects this node from automatic removal, and tells whether that worked in time. Null if nothing removes it.</summary>
+    public Func<ValueTask<bool>>? FlagRegistration { get; set; }
+
     /// <summary>True while the loop waits for room in the disk's queue.</summary>
     public bool WaitsForDisk => _waitsForDisk;
 
@@ -364,6 +367,12 @@ internal sealed class StateLoop : IDisposable
         lock (_admissionLock) return _admission.Enter(now, submit.Definition.Length + submit.Input.Length, out comeBack);
     }
 
+    // Without an answer, the forwarding node asks the next owner.
+    private async Task SendWhenFlaggedAsync(SendToPeer answer)
+    {
+        if (await FlagRegistration!().ConfigureAwait(false)) _loop.TryPost(_ => _peers!.Send(answer.To, answer.Message));
+    }
+
     private Refused Busy(TimeSpan comeBack)
     {
         _metrics.Tasks.Answered(null, TimeSpan.Zero);
@@ -508,6 +517,9 @@ internal sealed class StateLoop : IDisposable
                 break;
             case HistoryJob job:
                 _history!.Start(job);
+                break;
+            case SendToPeer send when FlagRegistration is not null && AcknowledgmentVeto.NeedsFlag(send.Message, _replica):
+                _ = SendWhenFlaggedAsync(send);
                 break;
             case SendToPeer send:
                 _peers!.Send(send.To, send.Message);

@@ -318,6 +318,7 @@ public sealed class NodeHost : IAsyncDisposable
             OnFault = fault => _log.Faults.Tell("Sending to a peer", fault),
         };
         if (setup.HasDiscovery) _membership.Discovery = new DiscoveryLoop(_options, Id, meta, _membership, seal, _log.Deployment);
+        if (_options.Ephemeral && _membership.Discovery is { } discovery) _state.FlagRegistration = () => discovery.FlagAsync(default);
         if (!_hadData) _membership.BeganAlone += _deployment.OnFounded;
         _membership.Changed += _state.OnMembers;
         _membership.Measured = _state.OnRoundTrip;

@@ -54,9 +54,24 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
                 world.Notices.Count(setup.Index, new AcknowledgedWithoutCopies(submitted.Id));
             onReply(reply);
         };
-        var needsFlag = AcknowledgmentVeto.NeedsFlag(command, submitted, Members, setup.Id);
-        if (needsFlag) RequestFlag();
-        if (!needsFlag || _isProtected)
+        if (!AcknowledgmentVeto.NeedsFlag(command, submitted, Members, setup.Id))
+        {
+            acknowledge();
+            return;
+        }
+
+        WhenFlagged(acknowledge, onTimeout: () =>
+        {
+            world.Notices.Count(setup.Index, new AcknowledgmentVetoed(submitted.Id));
+            onReply(Vetoed);
+        });
+    }
+
+    /// <summary>Acknowledges as soon as the table has this node's flag, unless that takes too long.</summary>
+    public void WhenFlagged(Action acknowledge, Action? onTimeout = null)
+    {
+        RequestFlag();
+        if (_isProtected)
         {
             acknowledge();
             return;
@@ -65,9 +80,7 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
         _waiting.Add(acknowledge);
         After(Timeout, () =>
         {
-            if (!_waiting.Remove(acknowledge)) return;
-            world.Notices.Count(setup.Index, new AcknowledgmentVetoed(submitted.Id));
-            onReply(Vetoed);
+            if (_waiting.Remove(acknowledge)) onTimeout?.Invoke();
         });
     }
 

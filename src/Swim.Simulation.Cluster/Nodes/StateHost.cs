@@ -275,6 +275,9 @@ internal sealed class StateHost
             case HistoryJob job:
                 _history.Start(job);
                 break;
+            case SendToPeer send when Discovery is not null && AcknowledgmentVeto.NeedsFlag(send.Message, Replica):
+                Discovery.WhenFlagged(() => Send(send));
+                break;
             case SendToPeer send:
                 Send(send);
                 break;

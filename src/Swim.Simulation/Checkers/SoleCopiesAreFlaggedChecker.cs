@@ -4,16 +4,16 @@ using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers;
 
-/// <summary>A pod that has the only copy of a job that it acknowledged is flagged in the discovery table, and stays a member.</summary>
+/// <summary>A pod that has the only copy of an acknowledged job is flagged in the discovery table, and stays a member.</summary>
 internal sealed class SoleCopiesAreFlaggedChecker : IChecker, IWatcher
 {
     private readonly List<(SimNode Pod, WorkflowId Id)> _jobs = [];
     private string? _violation;
 
-    public SoleCopiesAreFlaggedChecker(Simulator cluster) => cluster.Notices.Watch += (node, notice) =>
+    public SoleCopiesAreFlaggedChecker(Simulator cluster) => cluster.Notices.Watch += (_, notice) =>
     {
-        if (notice is not AcknowledgedWithoutCopies { Id: var id } || _jobs.Contains((cluster.Nodes[node], id))) return;
-        _jobs.Add((cluster.Nodes[node], id));
+        if (notice is not AcknowledgedWithoutCopies { Id: var id } || HoldersOf(cluster, id).ToList() is not [var holder]) return;
+        if (!_jobs.Contains((holder, id))) _jobs.Add((holder, id));
         Look(cluster);
     };
 

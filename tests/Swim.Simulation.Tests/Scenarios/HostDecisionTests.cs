@@ -1,6 +1,8 @@
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Push;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Faults;
@@ -112,6 +114,27 @@ public sealed class HostDecisionTests
 
         Assert.IsType<Refused>(SubmitAndWait().Reply);
         Assert.Equal(1, _cluster.Notices.Of<AcknowledgmentVetoed>());
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_forwarded_job_is_acknowledged_only_if_the_pod_with_its_only_copy_is_flagged(bool reachesDatabase)
+    {
+        _cluster.Deployment = new Deployment(_cluster, spares: 0);
+        var checker = DatabaseDiscovery.Start(_cluster);
+        Start();
+        SubmitAndWait();
+        Run(1);
+        _replies.Clear();
+        foreach (var peer in (int[])[1, 2]) _cluster.Inflict(new DatabaseFault(peer, IsCutOff: !reachesDatabase));
+
+        // Replication stalls, while requests and their answers still get through.
+        _cluster.World.OnWire = static (_, message) => message is Forward or ForwardAnswer ? message : new PushCells([]);
+        var jobs = Enumerable.Range(0, 8).Select(_ => Submit()).ToList();
+        Run(8);
+
+        Assert.Contains(jobs, job => _cluster.Owners.Of(job).First() != Node);
+        Assert.Equal(jobs.Count, _replies.OfType<Submitted>().Count());
+        Assert.Null(checker.FindViolation(_cluster));
     }
 
     [Fact]

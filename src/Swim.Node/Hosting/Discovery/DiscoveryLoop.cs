@@ -50,9 +50,12 @@ internal sealed class DiscoveryLoop(
     private bool ReachesMost => AcknowledgmentVeto.ReachesMost(membership.Members, self);
 
     /// <summary>False if a stored job must not be acknowledged, since the others might remove this member with its only copy.</summary>
-    public async ValueTask<bool> MayAcknowledgeAsync(Command command, Submitted reply, CancellationToken cancel)
+    public ValueTask<bool> MayAcknowledgeAsync(Command command, Submitted reply, CancellationToken cancel) =>
+        node.Ephemeral && AcknowledgmentVeto.NeedsFlag(command, reply, membership.Members, self) ? FlagAsync(cancel) : new(true);
+
+    /// <summary>Flags this member's registration. Returns false if the table doesn't have the flag in time.</summary>
+    public async ValueTask<bool> FlagAsync(CancellationToken cancel)
     {
-        if (!node.Ephemeral || !AcknowledgmentVeto.NeedsFlag(command, reply, membership.Members, self)) return true;
         var marked = _guard.MarkAsync();
         await marked.WaitAsync(_options.Patience, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return marked.IsCompleted;
