@@ -60,6 +60,7 @@ define_checks() {
   define_check simulation long-history scripts/test.sh --long --filter "$history" Swim.Simulation.Tests
   define_check simulation long-scenarios scripts/test.sh --long --filter "$promises" Swim.Simulation.Tests
   define_check simulation large-clusters scripts/sweeps.sh --large
+  define_check release sabotage scripts/sweeps.sh --sabotage
 
   for name in actionlint foreign workers mcp prometheus nginx kubernetes wine; do define_check integration "$name" "scripts/$name.sh"; done
   define_check integration peers build_peers

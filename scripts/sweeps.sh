@@ -2,6 +2,7 @@
 # The runs of the simulator that every change must pass, beyond those of the tests. Exits 0 only if all held.
 # It takes the first fifth of each range of seeds, or with --all-seeds the whole range.
 # Clusters of 100 nodes run only with --all-seeds, or on their own with --large.
+# With --sabotage: each kind of sabotage, which the checkers must catch.
 # With --release: every planted bug and the long simulations, through scripts/check.sh.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
@@ -9,12 +10,12 @@ source "$ROOT/eng/frugal.sh"
 cd "$ROOT"
 
 readonly MODE="$*"
-if [[ $MODE != @(|--all-seeds|--large|--release) ]]; then
-  echo "usage: scripts/sweeps.sh [--all-seeds | --large | --release]" >&2
+if [[ $MODE != @(|--all-seeds|--large|--sabotage|--release) ]]; then
+  echo "usage: scripts/sweeps.sh [--all-seeds | --large | --sabotage | --release]" >&2
   exit 2
 fi
 
-if [[ $MODE == --release ]]; then exec scripts/check.sh planted-bugs split-48h rollouts-100 cut-48h sweep-full calm-10k join-storm; fi
+if [[ $MODE == --release ]]; then exec scripts/check.sh planted-bugs sabotage split-48h rollouts-100 cut-48h sweep-full calm-10k join-storm; fi
 
 # From a copy, so that a build beside it changes nothing.
 scripts/sim.sh --help >/dev/null
@@ -31,6 +32,14 @@ sweep() {
 seeds() {
   if [[ $MODE == --all-seeds ]]; then echo "$1-$2"; else echo "$1-$(($1 + ($2 - $1) / 5))"; fi
 }
+
+if [[ $MODE == --sabotage ]]; then
+  for kind in lose-run lose-signal double-effect ignore-cancel skip-undo; do
+    sweep --sabotage "$kind" --scenario everything,methods --seeds 1-100
+  done
+  sweep --sabotage skip-tick --seeds 1-200
+  exit
+fi
 
 if [[ $MODE == @(--all-seeds|--large) ]]; then
   sweep --seeds "$(seeds 1 20)" --nodes 100

@@ -54,7 +54,7 @@ internal interface IObserver
     {
     }
 
-    /// <summary>Some of a node's history files are about to be damaged.</summary>
+    /// <summary>Some of a node's history files were damaged.</summary>
     void OnHistoryDamaged(int node) => OnDecayed(node);
 
     /// <summary>An operator has replaced the future timestamps on a node's disk. The node is down.</summary>

@@ -314,7 +314,6 @@ public sealed class SimNode : IReceiver
     /// <summary>Damages some of its history files, whether its process runs or not: a bit flips, or the file is gone.</summary>
     public void Rot(Prng prng)
     {
-        _world!.Observers.OnHistoryDamaged(Index);
         var durable = _disk.Save().Files.Where(static file => HistoryFile.NumberOf(file.Key) is not null).Select(static file => file.Key);
         foreach (var name in durable.Intersect(_disk.List()).Where(_ => prng.Chance(500)).ToList())
         {
@@ -324,6 +323,8 @@ public sealed class SimNode : IReceiver
             else _disk.FlipBit(name, prng.Next(length), prng.Next(8));
             _rotten.Add(name);
         }
+
+        _world!.Observers.OnHistoryDamaged(Index);
     }
 
     /// <summary>The history files that were damaged and are still there.</summary>

@@ -1,39 +1,39 @@
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Simulation.Workloads;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Checkers;
 
-/// <summary>Without a partition, no task is claimed again whose success a running node has held for long.</summary>
-internal sealed class FinishedTasksStayFinishedChecker(Workload work) : IChecker, IObserver
+/// <summary>A task that has succeeded is claimed again only by a planner that a fault has kept from hearing of the success.</summary>
+/// <param name="simulator">The cluster.</param>
+/// <param name="overlapMax">How long after the success that may happen. Null allows it for as long as the fault lasts.</param>
+internal sealed class FinishedTasksStayFinishedChecker(Simulator simulator, TimeSpan? overlapMax = null) : IChecker, IObserver
 {
-    // Two planners overlap for less than this at a takeover.
-    private const long LongMs = 10_000;
-
     private string? _violation;
 
-    /// <inheritdoc/>
     public string Name => "FinishedTasksStayFinished";
 
-    /// <inheritdoc/>
     public bool IsEventual => false;
 
-    /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => _violation;
 
-    /// <inheritdoc/>
-    public void OnTaskStarted(int node, StartTask task)
+    public void OnTaskStarted(int node, StartTask task) => _violation ??= Check(task.Attempt);
+
+    public void OnAssigned(SimAttempt attempt) => _violation ??= Check(attempt.Id);
+
+    private string? Check(AttemptId attempt)
     {
-        var attempt = task.Attempt;
-        var claimedMs = new HlcTimestamp(attempt.Token).PhysicalMs;
-        foreach (var holder in work.Cluster.UpNodes)
-        {
-            if (holder.Replica!.Find(attempt.Workflow)?.StatusOf(attempt.Task) is not { State: TaskState.Succeeded } success) continue;
-            var lateMs = claimedMs - success.Timestamp.PhysicalMs;
-            if (lateMs is > 0 and <= LongMs) work.Cluster.Excuses.Use(Excuse.RanAgainAtTakeover, attempt);
-            if (lateMs > LongMs)
-                _violation ??= $"n{node} ran {task.TaskName} of {attempt.Workflow} {lateMs} ms after its success on n{holder.Index}";
-        }
+        var evidence = simulator.Evidence;
+        if (evidence.Writes.ClaimOf(attempt) is not { } claim) return null;
+        var success = evidence.Writes.Of(attempt.Workflow).LastOrDefault(write => write.Cell.Key == claim.Cell.Key && write.At < claim.At
+            && write.Cell.Status is { State: TaskState.Succeeded } status && status.Generation == attempt.Generation);
+
+        // After a deletion, the same ID may belong to a new run.
+        if (success is null || evidence.Deletions.WasDeleted(attempt.Workflow)) return null;
+        var isTooLate = claim.At - success.At > overlapMax && success.Disks.Any(node => simulator.Nodes[node].IsUp);
+        var wasUnaware = success.IsLost || evidence.WasUninformed(claim, missed => missed == success);
+        return wasUnaware && !isTooLate && simulator.Excuses.Use(Excuse.RanAgainAtTakeover, attempt)
+            ? null
+            : $"n{claim.Node} claimed task {attempt.Task} of {attempt.Workflow} at {claim.At}, after its success at {success.At}";
     }
 }

@@ -19,9 +19,6 @@ internal sealed class MergesAreToldChecker(Workload work) : IChecker, IObserver
     private readonly SortedDictionary<(WorkflowId Run, int Task, int Generation), SortedSet<(int Attempt, int Node)>> _succeeded = [];
     private Owners? _owners;
 
-    /// <summary>How many tasks ran to a success more than once.</summary>
-    public int RanTwice => _succeeded.Values.Count(static runs => runs.Count > 1);
-
     /// <inheritdoc/>
     public string Name => "MergesAreTold";
 

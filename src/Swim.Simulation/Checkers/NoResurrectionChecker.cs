@@ -4,6 +4,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
+using Swim.Simulation.Evidence;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;
@@ -69,16 +70,19 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
                 // A key that has become free may be used again, and another cluster may have used it before the two joined.
                 if (_buried.TryGetValue((node.Index, workflow.Id), out var buried)
                     && workflow.All.Any(cell => cell.Timestamp < buried.Stamp && WrittenTicks(cell) < buried.SinceTicks
-                        && buried.Members?.Find(cell.Node) is not null)
-                    && !(MayBeUnreadable(node, workflow) && excuses.Use(Excuse.DeletedRunIsUnreadable, workflow.Id)))
+                        && !IsOfAnotherCluster(cluster, cell, buried.Members))
+                    && !(MayBeUnreadable(cluster, replica, workflow) && excuses.Use(Excuse.DeletedRunIsUnreadable, workflow.Id)))
                     _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }
     }
 
     // Checkers see into a damaged pack, which a replay has to leave in the index. The node itself only has what it can load.
-    private static bool MayBeUnreadable(SimNode node, WorkflowCells workflow) =>
-        node.RottenFiles.Any() && node.Replica!.FindInMemory(workflow.Bucket)!.Find(workflow.Id) is null;
+    private static bool MayBeUnreadable(Simulator cluster, ReplicaCore replica, WorkflowCells workflow) =>
+        cluster.Evidence.LostWrites(workflow.Id) && replica.FindInMemory(workflow.Bucket)!.Find(workflow.Id) is null;
+
+    private static bool IsOfAnotherCluster(Simulator cluster, Cell cell, Placement? members) => members?.Find(cell.Node) is null
+        && cluster.Evidence.Writes.Find(cell) is { } write && cluster.Evidence.WasDisrupted(write, cluster.Elapsed, Disruption.Partition);
 
     private long WrittenTicks(Cell cell) => _writtenTicks.GetValueOrDefault((cell.Key.Workflow, cell.Dot));
 }

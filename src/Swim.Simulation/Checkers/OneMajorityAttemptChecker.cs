@@ -71,7 +71,7 @@ internal sealed class OneMajorityAttemptChecker(Workload work) : IChecker, IObse
         || ((HadWrongClock(one) || HadWrongClock(other)) && work.Cluster.Excuses.Use(Excuse.ClocksTooFarApart, (one.Workflow, one.Task)));
 
     private bool HadWrongClock(AttemptId attempt) =>
-        work.Cluster.Evidence.WasDisrupted(attempt, work.Cluster.Elapsed, Disruption.ClockJump);
+        work.Cluster.Evidence.WasDisrupted(attempt, work.Cluster.Elapsed, Disruption.WrongClock);
 
     private void Judge(Run one, Run other)
     {

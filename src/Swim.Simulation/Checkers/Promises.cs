@@ -99,6 +99,7 @@ internal static class Promises
         new NoLiveLossChecker(work),
         new FloorMonotoneChecker(work.Cluster),
         new MetadataBoundedChecker(work),
+        new DropsOnlyWhatOwnersHoldChecker(work),
         new OutcomeMovesUpOnlyChecker(work),
         new DepsSatisfiedChecker(work),
         new OwnersConvergeChecker(),

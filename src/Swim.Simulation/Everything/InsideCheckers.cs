@@ -14,7 +14,10 @@ internal static class InsideCheckers
     public static IEnumerable<IChecker> Of(Recipe recipe, Workload work)
     {
         List<IChecker> all =
-            [.. Promises.All(work), new OneRingChecker(), new AllChildrenEndChecker(), new TrafficEndsChecker(work.Cluster)];
+        [
+            .. Promises.All(work), new OneRingChecker(), new AllChildrenEndChecker(), new TrafficEndsChecker(work.Cluster),
+            new FinishedTasksStayFinishedChecker(work.Cluster),
+        ];
         all.AddRange(recipe.Has(Feature.Flows)
             ? Promises.OfFlow(work, [])
             : [new WritingEndsChecker(work.Cluster), new NothingStaysQueuedChecker()]);

@@ -80,7 +80,7 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
     private bool Look()
     {
         if (!Cluster.IsHealed) return true;
-        foreach (var job in transcript.Jobs.Where(static job => job is { View.Facts.IsPaused: true, MissingSince: null }))
+        foreach (var job in transcript.Jobs.Where(IsPausedOnRequest))
             _caller.Ask(new PauseCommand(Caller.Namespace, job.Id, IsPaused: false) { RequestId = $"resume-{_requests++}" });
         foreach (var id in work.Submissions.Select(static one => one.Id).Union(transcript.ExpectedIds).Where(IsPausedUnwatched))
             _caller.Ask(new PauseCommand(Caller.Namespace, id, IsPaused: false) { RequestId = $"resume-{_requests++}" });
@@ -100,6 +100,9 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         else if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
         return true;
     }
+
+    private bool IsPausedOnRequest(Job job) =>
+        job is { View.Facts.IsPaused: true, MissingSince: null } && Cluster.Evidence.Requests.WasSent<PauseCommand>(job.Id);
 
     // No client follows a workflow whose submission was never answered, but a list shows it.
     private bool IsPausedUnwatched(WorkflowId id) =>

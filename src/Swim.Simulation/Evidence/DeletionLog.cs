@@ -21,7 +21,7 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
     private const long UsualSkewMs = 200;
 
     private readonly Dictionary<WorkflowId, List<Deletion>> _justified = [];
-    private readonly HashSet<WorkflowId> _announced = [];
+    private TrackedWrite? _lastAnnounced;
 
     /// <summary>
     /// Raised just before a run is first deleted, if the deleting node has all of its writes. This is the last chance to check the run.
@@ -38,7 +38,14 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
 
     public void OnWriting(int node, Cell cell, Now now)
     {
-        if (cell.Key.Kind != CellKind.Tombstone || Owners.Cells(cluster.Nodes[node], cell.Key.Workflow) is not { } cells) return;
+        if (cell.Key.Kind != CellKind.Tombstone) return;
+        if (Owners.Cells(cluster.Nodes[node], cell.Key.Workflow) is not { } cells)
+        {
+            // Cancellation records are tombstones too, but of no workflow.
+            if (writes.SubmissionsOf(cell.Key.Workflow).Any()) Violation ??= $"n{node} deleted {cell.Key.Workflow} without having it";
+            return;
+        }
+
         var tombstone = writes.Find(cell)!;
         var isRequested = requests.MayHaveArrived<DeleteCommand>(cells.RootId, cluster.Elapsed);
         var wrong = cells.Lineage is null ? CheckRun(tombstone, cells, isRequested) : CheckChild(node, cells, isRequested);
@@ -53,10 +60,18 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
         if (cells.Lineage is null) _justified[cells.Id] = [.. Of(cells.Id), new Deletion(tombstone, cells.Run!.Outcome, isRequested)];
     }
 
+    // A crash discards the tombstones that weren't on disk yet.
+    public void OnRecovered(int node, long position)
+    {
+        foreach (var deletions in _justified.Values) deletions.RemoveAll(one => one.Tombstone.Node == node && !one.Tombstone.WasDurable);
+    }
+
     private void Announce(TrackedWrite tombstone, WorkflowCells root)
     {
-        if (_announced.Add(root.Id) && !tombstone.Missed.Any(missed => writes.AreOfOneRun(missed.Workflow, root.Id)))
-            Deleting?.Invoke(cluster.Nodes[tombstone.Node], root);
+        var isComplete = !tombstone.Missed.Any(missed => missed.Disks.Count > 0 && writes.AreOfOneRun(missed.Workflow, root.Id));
+        var hasBegun = _lastAnnounced?.At == tombstone.At && writes.RootOf(_lastAnnounced.Workflow) == root.Id;
+        _lastAnnounced = tombstone;
+        if (isComplete && !hasBegun && !WasDeleted(root.Id)) Deleting?.Invoke(cluster.Nodes[tombstone.Node], root);
     }
 
     private string? CheckRun(TrackedWrite tombstone, WorkflowCells cells, bool isRequested)
@@ -72,14 +87,13 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
         if (unknown.Count == 0) return null;
         foreach (var cell in cells.All.Concat(unknown.Select(static missed => missed.Cell))) merged.Merge(cell);
         if (merged.Find(cells.Id) is not { } whole || CheckExpiry(tombstone, whole) is not { } wrong) return null;
-        var isOfAnotherUse = unknown.Exists(missed => missed.Kind == CellKind.Definition && IsAcceptedAgain(missed, tombstone, cells));
+        var isOfAnotherUse = unknown.Exists(missed => missed.Kind == CellKind.Definition && IsAcceptedAgain(missed));
         return isOfAnotherUse && cluster.Excuses.Use(Excuse.DeletionWins, cells.Id) ? null : $"{wrong} on n{unknown[^1].Node}";
-    }
 
-    // A stand-in that lacks the finished run, or a node of another cluster, may have accepted the same key.
-    private bool IsAcceptedAgain(TrackedWrite submission, TrackedWrite tombstone, WorkflowCells cells) =>
-        cells.All.All(cell => writes.Find(cell)?.At <= submission.At)
-        || cluster.Nodes[tombstone.Node].Replica!.Placement!.Find(submission.Cell.Node) is null;
+        // A stand-in that lacks the finished run, or a node of another cluster, may have accepted the same key.
+        bool IsAcceptedAgain(TrackedWrite submission) => (!whole.IsOpen && cells.All.All(cell => writes.Find(cell)?.At <= submission.At))
+            || cluster.Nodes[tombstone.Node].Replica!.Placement!.Find(submission.Cell.Node) is null;
+    }
 
     private string? CheckExpiry(TrackedWrite tombstone, WorkflowCells cells)
     {
@@ -91,13 +105,14 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
 
     private string? CheckChild(int node, WorkflowCells child, bool isRequested)
     {
-        var isOrphan = child.Parent is null && (WasDeleted(child.Id) || writes.SubmissionsOf(child.Lineage!.Parent).Any(IsLost));
+        var isOrphan = child.Parent is null && (Of(child.Id).Any(deletion => deletion.WasRequested || !child.IsOpen)
+            || writes.SubmissionsOf(child.Lineage!.Parent).Any(IsLost));
         if (isOrphan || (isRequested && child.Root is { IsOpen: false })) return null;
 
         // A node that is short of memory deletes the compensations that have finished.
         var isSpentUndo = !child.IsOpen && child.AndAncestors().Any(static one => one.IsUndo);
         var hasLimit = cluster.Nodes[node].Replica!.Internals().Call.Settings.MemoryBytes < MemoryShares.Unbounded;
-        return isSpentUndo && hasLimit ? null : $"although {child.RootId}, to which it belongs, is kept";
+        return isSpentUndo && hasLimit ? null : $"although it is unfinished, or its run {child.RootId} is kept";
 
         static bool IsLost(TrackedWrite submission) => submission.IsLost;
     }

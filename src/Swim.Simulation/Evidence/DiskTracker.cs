@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
@@ -57,9 +58,13 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
 
     public void OnDecayed(int node) => _disks[node].InDamagedLog.AddRange(Lose(node, On(node)));
 
-    public void OnHistoryDamaged(int node) => Lose(node, On(node).Where(write =>
-        cluster.Nodes[node].LastReplica?.FindInMemory(Buckets.BucketOf(write.Workflow.Place)) is { } bucket
-        && bucket.Sealed?.MayHave(write.Workflow.Place) == true));
+    public void OnHistoryDamaged(int node)
+    {
+        var machine = cluster.Nodes[node];
+        var packs = machine.DamagedHistory.SelectMany(name => machine.Copies.Files.GetValueOrDefault(HistoryFile.NumberOf(name)!.Value, []));
+        var affected = packs.SelectMany(static pack => pack).Select(static cell => cell.Key.Workflow).ToHashSet();
+        Lose(node, On(node).Where(write => affected.Contains(write.Workflow)));
+    }
 
     public void Look(Simulator cluster)
     {

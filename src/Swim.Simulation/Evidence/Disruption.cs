@@ -34,14 +34,17 @@ internal enum Disruption
     /// <summary>Its clock is off by up to a few seconds.</summary>
     ClockSkew = 1 << 8,
 
-    /// <summary>Its clock has jumped or is far off, or its timestamps are in the future.</summary>
-    ClockJump = 1 << 9,
+    /// <summary>Its clock is far off, or its timestamps are in the future.</summary>
+    WrongClock = 1 << 9,
+
+    /// <summary>Its clock has jumped, possibly together with all others.</summary>
+    ClockJump = 1 << 10,
 
     /// <summary>Its hash ring has changed.</summary>
-    RingChange = 1 << 10,
+    RingChange = 1 << 11,
 
     /// <summary>Workflows take a quarter of its memory, which is the lowest limit at which a task can fail.</summary>
-    MemoryPressure = 1 << 11,
+    MemoryPressure = 1 << 12,
 
     /// <summary>Everything that can keep nodes from hearing each other in time.</summary>
     AnyFault = MemoryPressure - 1,

@@ -53,7 +53,7 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher
         : If(replica.Placement?.IsDraining == true, Disruption.Down)
             | If(replica.StandsStill, Disruption.DiskFull)
             | If(replica.ClockOffByMs != 0, Disruption.ClockSkew)
-            | If(replica.StampsAheadMs > 0, Disruption.ClockJump)
+            | If(replica.StampsAheadMs > 0, Disruption.WrongClock)
             | If(replica.HeldBytes >= replica.Internals().Call.Settings.MemoryBytes / 4, Disruption.MemoryPressure);
 
     private Disruption ChangesOf(SimNode node, bool isAfterFault)
@@ -74,7 +74,7 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher
             | If(node.IsPaused || node.Process?.State.FrameDelay > TimeSpan.Zero, Disruption.Stall)
             | If(node.SlowSyncMax > TimeSpan.Zero, Disruption.Latency)
             | If(node.ClockAhead != TimeSpan.Zero, Disruption.ClockSkew)
-            | If(node.ClockStep != cluster.Stepped, Disruption.ClockJump);
+            | If(node.ClockStep != cluster.Stepped, Disruption.WrongClock);
 
     private Disruption OfNetwork(SimNode node)
     {

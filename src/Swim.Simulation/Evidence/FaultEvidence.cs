@@ -35,7 +35,7 @@ internal sealed class FaultEvidence
 
     public DeletionLog Deletions { get; }
 
-    /// <summary>True if the workflow was submitted since that time, and all disks that stored it are lost: at least so many.</summary>
+    /// <summary>True if no disk has the submissions since that time, and faults have destroyed that many copies.</summary>
     public bool LostAllCopies(WorkflowId workflow, int copies = 1, TimeSpan since = default)
     {
         var submissions = Writes.SubmissionsOf(workflow).Where(write => write.At >= since);
@@ -50,7 +50,8 @@ internal sealed class FaultEvidence
     public bool LostQuorum(WorkflowId run)
     {
         var writes = Writes.OfRun(run).ToList();
-        var destroyed = writes.Where(static write => write.LostDisks.Count > (write.WasRolledBack || write.HadQuorumOfOne ? 0 : 1));
+        var destroyed = writes.Where(static write =>
+            write.LostDisks.Count > (write.HadQuorumOfOne ? 0 : 1) || write is { WasRolledBack: true, Disks.Count: > 0 });
         return destroyed.Any(write => write.IsLost || writes.Exists(later => later.Missed.Contains(write) && WasUnreachable(write, later)));
 
         bool WasUnreachable(TrackedWrite write, TrackedWrite later) =>
@@ -80,13 +81,8 @@ internal sealed class FaultEvidence
         Writes.ClaimOf(attempt) is { } claim && WasDisrupted(claim, until, kinds);
 
     /// <summary>True if the writer, or the executor that a claim names, was disrupted between the write and that time.</summary>
-    public bool WasDisrupted(TrackedWrite write, TimeSpan until, Disruption kinds = Disruption.AnyFault)
-    {
-        int[] involved = write.IsClaim
-            ? [write.Node, _cluster.World.IndexOf(write.Cell.Status.Detail.Executor), DisruptionLog.Workers]
-            : [write.Node];
-        return involved.Any(node => Disruptions.Affected(node, write.At, until, kinds));
-    }
+    public bool WasDisrupted(TrackedWrite write, TimeSpan until, Disruption kinds = Disruption.AnyFault) =>
+        write.Executors.Append(write.Node).Any(node => Disruptions.Affected(node, write.At, until, kinds));
 
     /// <summary>True if a task of the run failed for lack of memory while a node that stores the run was short of it.</summary>
     public bool LackedMemory(WorkflowId run) => Writes.OfRun(run).Any(write => write.RecordsFailure(MemoryShares.NotEnough)

@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Evidence;
 
-/// <summary>Records the changes that clients have requested, whatever the response: one owner may do what another rejects.</summary>
+/// <summary>Records when clients last requested each change, whatever the response: one owner may do what another rejects.</summary>
 internal sealed class RequestLog(Simulator cluster) : IObserver
 {
     // No fault keeps a request on its way for longer.
@@ -14,6 +14,9 @@ internal sealed class RequestLog(Simulator cluster) : IObserver
     /// <summary>True if such a request for the workflow may have reached a node at or after that time.</summary>
     public bool MayHaveArrived<T>(WorkflowId workflow, TimeSpan since)
         where T : WorkflowCommand => _lastSent.TryGetValue((workflow, typeof(T)), out var sent) && sent + RequestLifetime >= since;
+
+    public bool WasSent<T>(WorkflowId workflow)
+        where T : WorkflowCommand => MayHaveArrived<T>(workflow, TimeSpan.Zero);
 
     public void OnAsked(Command command)
     {

@@ -26,6 +26,9 @@ internal sealed class TrackedWrite(Cell cell, int node, TimeSpan at)
     /// <summary>True if the writer's own disk was a quorum for the decisions of a workflow method.</summary>
     public required bool HadQuorumOfOne { get; init; }
 
+    /// <summary>For a claim, the executing node, and <see cref="DisruptionLog.Workers"/> if the task needs a worker.</summary>
+    public required IReadOnlyList<int> Executors { get; init; }
+
     /// <summary>The nodes that have it on disk now.</summary>
     public HashSet<int> Disks { get; } = [];
 
@@ -47,7 +50,7 @@ internal sealed class TrackedWrite(Cell cell, int node, TimeSpan at)
     /// <summary>True if a disk fault has destroyed a copy, and no other is left.</summary>
     public bool IsLost => LostDisks.Count > 0 && Disks.Count == 0;
 
-    public bool IsClaim => Kind == CellKind.Status && cell.Status.State == TaskState.Claimed;
+    public bool IsClaim => Executors.Count > 0;
 
     public bool RecordsFailure(string code) => Kind == CellKind.Status && cell.Status.Detail.Failure.Code == code;
 }

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
+using Swim.Core.Kernel;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 
@@ -52,6 +53,7 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         {
             ClockErrorMs = Math.Max(Math.Abs(now.WallMs - cluster.TrueMs), Math.Abs(cell.Timestamp.PhysicalMs - cluster.TrueMs)),
             Missed = FindMissed(node, replica.FindInMemory(number)!),
+            Executors = ExecutorsOf(cell, replica),
             HadQuorumOfOne = number != Buckets.System && IsQuorumOfOne(placement, number),
         };
         _byDot[(number, cell.Dot)] = write;
@@ -81,6 +83,14 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
 
     private static bool Knows(Bucket bucket, Cell cell) => bucket.Context.Contains(cell.Dot)
         || bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0;
+
+    private int[] ExecutorsOf(Cell cell, ReplicaCore replica)
+    {
+        if (cell is not { Key.Kind: CellKind.Status, Status.State: TaskState.Claimed }) return [];
+        var node = cluster.World.IndexOf(cell.Status.Detail.Executor);
+        var task = replica.Find(cell.Key.Workflow)?.Definition?.Tasks.ElementAtOrDefault((int)cell.Key.Subkey.A);
+        return task?.Need.IsForWorker == true ? [node, DisruptionLog.Workers] : [node];
+    }
 
     private TrackedWrite[] FindMissed(int node, Bucket bucket)
     {

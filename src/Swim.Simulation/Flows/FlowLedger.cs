@@ -141,7 +141,7 @@ internal sealed class FlowLedger(Workload work) : IObserver
         if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough } && WasAffected(Disruption.MemoryPressure))
             GiveUp(root, Excuse.TaskLackedMemory);
         var isAhead = cell.Timestamp.PhysicalMs > Math.Min(now.WallMs, work.Cluster.TrueMs) + HybridLogicalClock.AcceptAheadMs;
-        if (isAhead && WasAffected(Disruption.ClockJump, since: TimeSpan.Zero)) GiveUp(root, Excuse.StampsInFuture);
+        if (isAhead && WasAffected(Disruption.WrongClock, since: TimeSpan.Zero)) GiveUp(root, Excuse.StampsInFuture);
         var isSetBack = Math.Max(cell.Timestamp.PhysicalMs, work.Cluster.TrueMs) > now.WallMs + HybridLogicalClock.AcceptAheadMs;
         if (isSetBack && work.Cluster.Skew > TimeSpan.Zero) GiveUp(root, Excuse.StampsInFuture);
     }

@@ -88,7 +88,8 @@ internal static class MethodsScenario
             new AllChildrenEndChecker(), new WritingEndsChecker(cluster), new NothingStaysQueuedChecker(), new TrafficEndsChecker(cluster),
             new OwnersConvergeChecker(), new NoNodeSpinsChecker(cluster),
             new NoLiveLossChecker(work), new AcknowledgedChangesHoldChecker(cluster), new EventuallyTerminalChecker(work),
-            new EffectKeysChecker(calls: []), new ReplayMatchesMemoryChecker(cluster),
+            new EffectKeysChecker(calls: []), new ReplayMatchesMemoryChecker(cluster), new DropsOnlyWhatOwnersHoldChecker(work),
+            new FinishedTasksStayFinishedChecker(cluster),
         ];
     }
 

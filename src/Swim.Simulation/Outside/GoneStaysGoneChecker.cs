@@ -40,7 +40,8 @@ internal sealed class GoneStaysGoneChecker(Transcript transcript, FaultEvidence 
             && evidence.Writes.SubmissionsOf(run).Any(write => write.At > tombstone.At);
         if (isResubmitted) return null;
         var claim = evidence.Writes.ClaimOf(call.Attempt);
-        if (claim?.At <= tombstone.At && cluster.Excuses.Use(Excuse.RanAgainAtTakeover, run)) return null;
+        var isDuplicate = claim?.At <= tombstone.At && evidence.WasDisrupted(run);
+        if (isDuplicate && cluster.Excuses.Use(Excuse.RanAgainAtTakeover, run)) return null;
         var isOnOtherSide = claim is not null && evidence.WasUninformed(claim, missed => missed == tombstone);
         return isOnOtherSide && cluster.Excuses.Use(Excuse.OtherSideContinues, run)
             ? null
@@ -51,6 +52,6 @@ internal sealed class GoneStaysGoneChecker(Transcript transcript, FaultEvidence 
         && cluster.Deployment is null && cluster.Nodes.Count <= Math.Min(3, cluster.Replicas)
         && !evidence.Deletions.WasDeleted(job.Id)
         && evidence.Writes.SubmissionsOf(job.Id).All(static write => write.LostDisks.Count == 0)
-        && cluster.UpNodes.DistinctBy(static node => node.Replica!.RingFingerprint).Count() == 1
+        && cluster.Nodes.All(node => node.LastReplica?.Placement?.Map.Members.Length == cluster.Nodes.Count)
         && !evidence.Disruptions.AffectedAnyNode(job.Submitted, cluster.Elapsed, Disruption.RingChange);
 }

@@ -21,9 +21,6 @@ internal sealed class Job(WorkflowId id, TimeSpan submitted)
     /// <summary>The last view that a client got; null before the first.</summary>
     public WorkflowView? View { get; set; }
 
-    /// <summary>When that view arrived.</summary>
-    public TimeSpan? ShownAt { get; set; }
-
     /// <summary>When the last read was sent that got a view or NOT_FOUND.</summary>
     public TimeSpan ReadAt { get; set; }
 

@@ -6,6 +6,8 @@ namespace Swim.Simulation.Outside;
 /// <summary>A call with a reusable key that a client has sent. <paramref name="Job"/> is null for a cancel.</summary>
 internal sealed record KeyCall(string Key, CallId Id, WorkflowId? Job)
 {
+    public required TimeSpan SentAt { get; init; }
+
     public bool IsReplace { get; init; }
 
     /// <summary>The workflow that the answer has named: its own, or the one in whose favour it was skipped.</summary>

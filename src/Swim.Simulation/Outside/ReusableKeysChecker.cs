@@ -77,10 +77,16 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
     {
         if (calls.Find(call => call.Answer is not null && IsLost(cluster, call, calls, ends)) is { } lost)
             return $"call {lost.Id} of {lost.Key} was answered with {lost.Answer} at {lost.AnsweredAt}, and no job has run for it";
+        if (calls.Find(call => WasStoppedWithoutCause(call, calls)) is { } stopped)
+            return $"{stopped.Answer} of {stopped.Key} was stopped before any later call had been sent";
         return FindOverlaps(calls, ends).Concat(FindIgnoredCancels(calls, ends)).Concat(FindOldArguments(calls, ends))
             .Concat(FindSecondJobs(calls, ends)).Where(anomaly => !IsExcused(cluster, anomaly, calls))
             .Select(anomaly => $"{calls[0].Key}: {anomaly.Description}").FirstOrDefault();
     }
+
+    private bool WasStoppedWithoutCause(KeyCall call, List<KeyCall> calls) => call.Owns(call.Answer)
+        && evidence.Writes.Of(call.Answer!.Value).FirstOrDefault(static write => write.Kind == CellKind.Phase) is { } stop
+        && !calls.Exists(other => other.Id > call.Id && other.SentAt <= stop.At) && !HadTwoCoordinators(stop.Workflow, stop.At, calls);
 
     private bool IsExcused(Simulator cluster, Anomaly anomaly, List<KeyCall> calls) => anomaly.Executions.Any(execution =>
         (HadTwoCoordinators(RunOf(execution), execution.At, calls) && cluster.Excuses.Use(Excuse.EachSideRunsKey, execution.Run))

@@ -22,6 +22,8 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
 
     public const long PeriodMs = 5_000;
 
+    private const long UsualSkewMs = 200;
+
     private readonly List<(long Ms, HandlerCall Call)> _ticks = [];
     private readonly Dictionary<long, WorkflowId> _runs = [];
     private readonly List<(long FromMs, long ToMs, long WallMs)> _advances = [];
@@ -53,13 +55,13 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     public string? FindViolation(Simulator cluster)
     {
         if (SavedMs is not { } saved || FirstOnTime(cluster) is not { } last) return "no tick after the heal was on time";
-        var skewMs = (long)transcript.Skew.TotalMilliseconds;
+        var skewMs = Math.Min(transcript.Skew.TotalMilliseconds, cluster.Evidence.ClockErrorMsOf(ScheduleId) + UsualSkewMs);
         if (Ticks().FirstOrDefault(run => run.Call.TrueMs < run.Ms - skewMs).Call is { } early) return $"{early.Effect} ran at {early.At}";
         var ran = Ticks().Select(static run => run.Ms).ToHashSet();
         for (var tick = last; tick > Math.Max(saved, _savedWallMs); tick -= PeriodMs)
         {
             if (!ran.Contains(tick) && !IsExcused(tick))
-                return $"the tick at {tick - ScheduleLedger.StartMs} ms has not run";
+                return $"the tick at {MomentText.Of(tick)} has not run";
         }
 
         return null;

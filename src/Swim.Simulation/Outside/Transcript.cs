@@ -94,7 +94,6 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         if (reply is Shown { View: var view })
         {
             job.View = view;
-            job.ShownAt = cluster.Elapsed;
             job.MissingSince = null;
             job.CollectedSince = null;
             job.ReadAt = askedAt;

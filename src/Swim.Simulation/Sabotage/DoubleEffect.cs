@@ -16,7 +16,7 @@ internal sealed class DoubleEffect(Simulator cluster) : Saboteur(cluster), IObse
     public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome)
     {
         if (_caller is null || !MayStrike || outcome.Kind != AttemptOutcomeKind.Succeeded) return;
-        Strike($"task {task.Attempt.Task} of {task.Attempt.Workflow}");
+        Strike($"task {task.Attempt.Task} of", $"{task.Attempt.Workflow}");
         var again = task with { Call = NewKey() };
         _caller.After(TimeSpan.Zero, () =>
         {
@@ -29,7 +29,7 @@ internal sealed class DoubleEffect(Simulator cluster) : Saboteur(cluster), IObse
     {
         if (_caller is null || !MayStrike || attempt.End!.Kind != AttemptOutcomeKind.Succeeded) return;
         if (Cluster.Methods?.Executions.Find(one => one.Attempt == attempt) is not { MadeBy: { } decision } step) return;
-        Strike($"step {step.Tool} of {decision.Run}");
+        Strike($"step {step.Tool} of", $"{decision.Run}");
         var again = attempt.Assignment with { Dispatch = attempt.Assignment.Dispatch with { Call = NewKey() } };
         Cluster.Methods.OnStep(new SimAttempt(again) { End = attempt.End }, receipt: _caller.Prng.NextUInt64());
     }

@@ -14,7 +14,7 @@ internal sealed class IgnoreCancel(Simulator cluster) : Saboteur(cluster)
         var (node, run) = running[caller.Prng.Next(running.Count)];
         var cancel = new CancelCommand(Caller.Namespace, run.Id);
         Cluster.World.InterceptRequest = command => command == cancel ? new CancelAccepted(WorkflowState.Cancelling) : null;
-        Strike($"{run.Id} ({run.Definition!.Name})");
+        Strike($"the workflow '{run.Definition!.Name}'", $"{run.Id}");
         node.Ask(cancel, static _ => { });
         return false;
     });

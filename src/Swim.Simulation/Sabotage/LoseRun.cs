@@ -22,7 +22,7 @@ internal sealed class LoseRun(Simulator cluster) : Saboteur(cluster), IObserver
         var open = PlannedWorkflows().Where(one => _acknowledged.Contains(one.Cells.Id) && one.Cells.IsOpen).ToList();
         if (!MayStrike || open.Count == 0) return MayStrike;
         var (node, run) = open[caller.Prng.Next(open.Count)];
-        Strike($"{run.Id} ({run.Definition!.Name})");
+        Strike($"the workflow '{run.Definition!.Name}'", $"{run.Id}");
         WriteAs(node, [.. run.Tree().Select(TombstoneOf)]);
         return false;
     });

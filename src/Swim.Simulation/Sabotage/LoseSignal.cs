@@ -21,7 +21,7 @@ internal sealed class LoseSignal(Simulator cluster) : Saboteur(cluster), IObserv
         if (MayStrike && _timesSent[KeyOf(signal)] == 1 && IsRunning(signal.Id))
         {
             _lost = KeyOf(signal);
-            Strike($"signal {signal.EventId} for {signal.Id}");
+            Strike($"signal {signal.EventId} for", $"{signal.Id}");
         }
 
         return _lost == KeyOf(signal) ? new Submitted(signal.Id, AckLevel.K, Existing: false) : null;

@@ -4,7 +4,7 @@ using Swim.Simulation.Scenarios;
 
 namespace Swim.Simulation.Sabotage;
 
-/// <summary>What became of a sabotage. <paramref name="CaughtBy"/> names the responsible checkers that failed.</summary>
+/// <summary>What became of a sabotage. <paramref name="CaughtBy"/> names the responsible checkers that noticed.</summary>
 internal sealed record SabotageResult(string? Victim, bool HasTakenEffect, IReadOnlyList<string> CaughtBy)
 {
     public bool IsCaught => HasTakenEffect && CaughtBy.Count > 0;
@@ -41,18 +41,22 @@ internal sealed class SabotageTrial
 
     public bool IsOver() => HasNoVictim || (_saboteur.Victim is not null && (IsCaughtForGood() || HasSettled()));
 
-    public SabotageResult Evaluate(RunResult run) =>
-        new(_saboteur.Victim, _saboteur.HasTakenEffect, [.. run.Broken.Select(static broken => broken.Key).Intersect(_kind.Checkers)]);
+    public SabotageResult Evaluate(RunResult run)
+    {
+        var noticing = run.Broken.Where(broken => _saboteur.IsNamedIn(broken.Value)).Select(static broken => broken.Key);
+        return new SabotageResult(_saboteur.Victim, _saboteur.HasTakenEffect, [.. noticing.Intersect(_kind.Checkers)]);
+    }
 
-    private bool IsResponsible(IChecker checker) => _kind.Checkers.Contains(checker.Name);
+    private bool Notices(IChecker checker) =>
+        _kind.Checkers.Contains(checker.Name) && checker.FindViolation(_cluster) is { } violation && _saboteur.IsNamedIn(violation);
 
     private bool Fails(IChecker checker) => checker.FindViolation(_cluster) is not null;
 
-    private bool IsCaughtForGood() => _checkers.Any(checker => !checker.IsEventual && IsResponsible(checker) && Fails(checker));
+    private bool IsCaughtForGood() => _checkers.Any(checker => !checker.IsEventual && Notices(checker));
 
     private bool HasSettled()
     {
-        if (!_cluster.IsHealed || _checkers.Any(checker => !IsResponsible(checker) && Fails(checker))) _lastUnsettled = _cluster.Elapsed;
+        if (!_cluster.IsHealed || _checkers.Any(checker => Fails(checker) && !Notices(checker))) _lastUnsettled = _cluster.Elapsed;
         return _cluster.Elapsed - _lastUnsettled > Patience;
     }
 }

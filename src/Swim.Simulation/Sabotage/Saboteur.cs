@@ -12,6 +12,8 @@ namespace Swim.Simulation.Sabotage;
 /// <summary>Breaks a guarantee for one victim, at the first opportunity after it is armed. No checker knows of it.</summary>
 internal abstract class Saboteur(Simulator cluster)
 {
+    private string? _subject;
+
     /// <summary>Describes the victim; null until the saboteur has struck.</summary>
     public string? Victim { get; private set; }
 
@@ -25,6 +27,9 @@ internal abstract class Saboteur(Simulator cluster)
     /// <summary>Starts to look for a victim.</summary>
     public abstract void Arm(Caller caller);
 
+    /// <summary>False if the violation is about something else, such as work that is still in progress.</summary>
+    public bool IsNamedIn(string violation) => _subject is not null && violation.Contains(_subject, StringComparison.Ordinal);
+
     /// <summary>Has a node write cells as if its own code had decided to.</summary>
     protected static void WriteAs(SimNode node, IEnumerable<(CellKey Key, byte[] Payload)> cells)
     {
@@ -34,7 +39,12 @@ internal abstract class Saboteur(Simulator cluster)
         node.Process!.State.Ask(new GetCommand(Caller.Namespace, default, default), static _ => { });
     }
 
-    protected void Strike(string victim) => Victim = $"{victim} at {cluster.Elapsed.TotalSeconds:0.000} s";
+    /// <summary>Records the victim. A checker must name <paramref name="subject"/> in its violation.</summary>
+    protected void Strike(string description, string subject)
+    {
+        _subject = subject;
+        Victim = $"{description} {subject} at {cluster.Elapsed.TotalSeconds:0.000} s";
+    }
 
     /// <summary>Returns the workflows that are in memory on their planners.</summary>
     protected IEnumerable<(SimNode Node, WorkflowCells Cells)> PlannedWorkflows() =>

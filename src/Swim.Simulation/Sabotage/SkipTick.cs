@@ -26,7 +26,7 @@ internal sealed class SkipTick(Simulator cluster) : Saboteur(cluster), IObserver
         var tickMs = progress.TickMs + TicksChecker.PeriodMs;
         var key = Timetables.KeyOf(TicksChecker.Schedule, MomentText.Of(tickMs));
         _skipped = WorkflowId.PlaceOf(Caller.Namespace, key);
-        Strike(key);
+        Strike("the tick", MomentText.Of(tickMs));
         WriteAs(node, [(cell.Key, CellPayloads.Write((progress with { TickMs = tickMs }).Write))]);
         return false;
     });

@@ -33,7 +33,8 @@ internal static class SlowScenario
             Work = new WorkloadPlan(30, 5 * Second, 8 * Second, 5) { DelayMsMax = 4_000 },
             // Frames keep their order, so the fault lasts until the last delayed one is taken.
             HealAt = recovers + delay + Second,
-            Checkers = static work => [.. Promises.All(work), new FinishedTasksStayFinishedChecker(work!)],
+            // Two planners overlap for less than this at a takeover.
+            Checkers = static work => [.. Promises.All(work), new FinishedTasksStayFinishedChecker(work!.Cluster, TimeSpan.FromSeconds(10))],
         };
     }
 }

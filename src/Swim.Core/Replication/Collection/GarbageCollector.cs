@@ -19,7 +19,7 @@ internal sealed class GarbageCollector(
     ReplicaCall call, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement,
     OriginWriter origins)
 {
-    /// <summary>Workflows collected in one call, which makes one record of the log.</summary>
+    /// <summary>Workflows collected in one call.</summary>
     public const int CollectsMax = 128;
 
     // The same for the buckets that were hastened: ten calls a second delete more than a node can run.
@@ -117,6 +117,7 @@ internal sealed class GarbageCollector(
         {
             if (store.Find(_next) is { } bucket)
             {
+                store.CutIfWide();
                 if (call.PlansSomeOf(_next, store.System.Level.Value) && isComplete(_next)) left -= Collect(bucket, horizon, left);
                 if (left == 0) Hasten(_next);
                 origins.Look(bucket);

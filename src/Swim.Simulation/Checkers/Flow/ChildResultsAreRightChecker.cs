@@ -15,7 +15,7 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
     {
         if (CompareWithChild(state, task) is not { } wrong) return null;
         var keepsRound = state[task].IsSuccess && state.Run[task].Until is not null && (Accepts(state) || state.Run[task].IsTool);
-        return keepsRound && Use(Excuse.SuccessOutlivesMerge, state, task) ? null : wrong;
+        return keepsRound && UseAfterMerge(Excuse.SuccessOutlivesMerge, state, task) ? null : wrong;
     }
 
     private static bool Accepts(FlowState state) => state.Cells.Definition!.OnWinnerChange == WinnerChangePolicy.Accept;
@@ -37,7 +37,7 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
         var isUndone = end.IsSuccess && child.Run.Tasks.Any(at => child[at].State == TaskState.Failed && child.Cells.ResultsOf(at).Any());
         // A rule that one side has met stays met, unless a success is undone.
         var mayStand = end.IsSuccess && !isUndone && (IsStoppedFromOutside(child) || (due.IsFailure && (Accepts(state) || body.EndsEarly)));
-        return mayStand && Use(Excuse.SuccessOutlivesMerge, state, task) ? null : $"is {end}, and by its child {id} must be {due}";
+        return mayStand && UseAfterMerge(Excuse.SuccessOutlivesMerge, state, task) ? null : $"is {end}, and by its child {id} must be {due}";
     }
 
     protected override string? OfWrite(FlowWrite write)

@@ -56,6 +56,10 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
 
     protected bool Use(Excuse excuse, FlowState state, int task) => ledger.Work.Cluster.Excuses.Use(excuse, (state.Run.Id, task));
 
+    /// <summary>Uses an excuse for a result that was replaced, which takes a fault on the run's nodes or a manual retry.</summary>
+    protected bool UseAfterMerge(Excuse excuse, FlowState state, int task) => ledger.Work.Cluster.Evidence is var evidence
+        && (evidence.WasDisrupted(state.Run.Root) || evidence.Requests.WasSent<RetryCommand>(state.Run.Root)) && Use(excuse, state, task);
+
     protected virtual string? OfAll(Simulator cluster) => First(ledger.Work.Acked.Select(submission =>
         OfTree(ledger.StateOf(Owners.Cells(cluster.Owners.Of(submission.Id).First(), submission.Id)))));
 

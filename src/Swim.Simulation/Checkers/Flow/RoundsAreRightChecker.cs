@@ -27,7 +27,7 @@ internal sealed class RoundsAreRightChecker(FlowLedger ledger) : FlowChecker(led
         if (state[task].IsSuccess) return AfterUntil(Ledger, state, task, state[task]).IsSuccess ? null : $"has ended with {state[task]}";
         var mayBeReopened = state.Cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept
             && (written.Body is not null || state.Run.NamedBy(task).Any() || written.RunIf == "any_failed" || written.Section == 1);
-        var isLost = state.WantedResults(task).Any() && !(mayBeReopened && Use(Excuse.RoundReopened, state, task));
+        var isLost = state.WantedResults(task).Any() && !(mayBeReopened && UseAfterMerge(Excuse.RoundReopened, state, task));
         return isLost ? $"had met 'until' and is {state[task]}" : null;
     }
 }

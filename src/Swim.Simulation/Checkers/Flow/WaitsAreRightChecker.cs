@@ -43,7 +43,7 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         var hasCopies = state.Cells.Root!.OfKind(CellKind.Event).GroupBy(static cell => (cell.Key.Subkey.A, cell.Key.Subkey.B))
             .Any(static copies => copies.Count() > 1);
         var stands = claim.Written.Until is not null || (hasCopies && EventFor(state, task, claim) is null);
-        return stands && state[task].IsSuccess && Use(Excuse.SuccessOutlivesMerge, state, task) ? null : wrong;
+        return stands && state[task].IsSuccess && UseAfterMerge(Excuse.SuccessOutlivesMerge, state, task) ? null : wrong;
     }
 
     private static string? Compare(FlowEnd end, FlowEnd due) => $"{end}" == $"{due}" ? null : $"is {end} and must be {due}";

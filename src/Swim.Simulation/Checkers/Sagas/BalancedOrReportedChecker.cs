@@ -70,7 +70,9 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
             return wrong is null || IsRefundLost(payment) ? null : $"{payment} was refunded, {wrong}";
         }
 
-        if (hasSucceeded == true || (root.Cause == StopCause.KeepEffects && Use(Excuse.EffectsKept, payment))) return null;
+        if (shown?.Standing == EffectStanding.Undone) return $"{payment} is shown as undone, but was not refunded";
+        var isKept = root.Cause == StopCause.KeepEffects && Evidence.Requests.WasSent<KeepEffectsCommand>(root.Id);
+        if (hasSucceeded == true || (isKept && Use(Excuse.EffectsKept, payment))) return null;
         // An element that nothing follows stays if it has succeeded.
         if (hasSucceeded is null && root.Cause != StopCause.RolledBack && HasEverSucceeded(payment, root)
             && Use(Excuse.ElementStays, payment)) return null;
@@ -80,7 +82,7 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
         var isExcused = shown?.Standing switch
         {
             EffectStanding.Failed => !payment.IsOnWorker && Use(Excuse.UndoFailed, payment),
-            EffectStanding.Waived => Use(Excuse.UndoWaived, payment),
+            EffectStanding.Waived => Evidence.Requests.WasSent<WaiveCommand>(root.Id) && Use(Excuse.UndoWaived, payment),
             EffectStanding.Owed => view.Facts!.Rollback!.Failed > 0 && Use(Excuse.UndoHeldBack, payment),
             // Where the undo also runs for an unknown effect, it must have run.
             EffectStanding.Unknown => isUnknown && (!payment.IsUndoneIfUnknown || bank.WasAskedFor(payment.Key))

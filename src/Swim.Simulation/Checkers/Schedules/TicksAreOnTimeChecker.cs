@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Planning.Control;
 using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Checkers.Schedules;
@@ -29,7 +30,8 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
     private bool MayWait(ScheduleHistory schedule, ScheduleEdit version, long tick, long latest)
     {
         var allows = version.Timing.Overlap == OverlapPolicy.Allow;
-        if ((allows ? Troubles.Stalls : Troubles.All).Touches(tick - Troubles.SkewMs, latest)) return Waits(Excuse.TickWaitsForNodes);
+        if (Ledger.WasDisrupted(allows ? Troubles.Stalls : Troubles.All, tick - Troubles.SkewMs, latest))
+            return Waits(Excuse.TickWaitsForNodes);
         if (allows) return false;
         var keepsUp = IsOnTime(schedule, version, tick - version.PeriodMs) && schedule.Backfills(tick - IdleMs, latest) is [];
         if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning) return false;
