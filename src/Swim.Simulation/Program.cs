@@ -24,8 +24,8 @@ public static class Program
         if (args.Contains(FleetCommand.Flag)) return FleetCommand.Run(args, Console.Out, Console.Error);
         if (CommandLine.TryRead(args, out var fault) is not { } line)
         {
-            Console.Error.WriteLine(fault);
             Console.Error.WriteLine(CommandLine.Usage);
+            Console.Error.WriteLine(fault);
             return 2;
         }
 

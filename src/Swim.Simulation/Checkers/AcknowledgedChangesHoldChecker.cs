@@ -2,13 +2,14 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Simulation.Evidence;
 
 namespace Swim.Simulation.Checkers;
 
 /// <summary>
-/// A signal or a cancellation is on disk when it is acknowledged. A cancelled workflow starts only cleanup tasks, and isn't shown as
+/// A signal or a cancellation is on disk when it is acknowledged. A cancelled workflow runs only cleanup tasks, and isn't shown as
 /// running again. Other checkers derive what must happen from the stored cells, and this one ties those to what clients were told.
 /// </summary>
 internal sealed class AcknowledgedChangesHoldChecker(Simulator simulator) : IChecker, IObserver
@@ -44,6 +45,22 @@ internal sealed class AcknowledgedChangesHoldChecker(Simulator simulator) : IChe
             _violation ??= $"n{node} started task {task.Id} of {cells.Id}, which it knew to be cancelled";
     }
 
+    public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome)
+    {
+        var id = task.Attempt.Workflow;
+        if (outcome.Kind == AttemptOutcomeKind.Stopped || !_cancellations.TryGetValue(id, out var acknowledgedAt)) return;
+        if (simulator.Elapsed < acknowledgedAt + ReplicationTime || MayBeReopened(id)) return;
+        var definition = simulator.UpNodes.Select(one => Owners.Cells(one, id)?.Definition).OfType<WorkflowDefinition>().FirstOrDefault();
+        if (definition?.Tasks[task.Attempt.Task].Flow.Section != Section.Tasks) return;
+        var wasOutOfReach = Evidence.WasDisrupted(task.Attempt, simulator.Elapsed)
+            || StopsOf(id).Any(stop => Evidence.WasDisrupted(stop, simulator.Elapsed));
+        if (wasOutOfReach && simulator.Excuses.Use(Excuse.OtherSideContinues, id)) return;
+        _violation ??= $"task {task.Attempt.Task} of {id} ran until {simulator.Elapsed}, although it was cancelled at {acknowledgedAt}";
+    }
+
+    private bool MayBeReopened(WorkflowId id) => Evidence.Deletions.WasDeleted(id)
+        || StopsOf(id).Any(stop => Evidence.Requests.MayHaveArrived<RetryCommand>(Evidence.Writes.RootOf(id), stop.At));
+
     private string? CheckSignal(SignalCommand signal)
     {
         var key = new Subkey(StableHash.Of(signal.Name), StableHash.Of(signal.EventId));
@@ -62,8 +79,7 @@ internal sealed class AcknowledgedChangesHoldChecker(Simulator simulator) : IChe
     {
         if (!_cancellations.TryGetValue(id, out var acknowledgedAt) || askedAt < acknowledgedAt + ReplicationTime) return null;
         var stops = StopsOf(id).ToList();
-        var mayBeReopened = Evidence.Requests.MayHaveArrived<RetryCommand>(Evidence.Writes.RootOf(id), stops[0].At);
-        if (mayBeReopened || Evidence.Deletions.WasDeleted(id)) return null;
+        if (MayBeReopened(id)) return null;
         if (stops.Exists(static stop => stop.IsLost) && simulator.Excuses.Use(Excuse.EffectLostWithDisk, id)) return null;
         var holders = Evidence.Writes.SubmissionsOf(id).SelectMany(static write => write.Disks).Append(stops[0].Node);
         var mayBeStale = holders.Any(node => Evidence.Disruptions.Affected(node, askedAt, simulator.Elapsed));

@@ -4,11 +4,15 @@ using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Checkers;
 
-/// <summary>A task that has succeeded is claimed again only by a planner that a fault has kept from hearing of the success.</summary>
+/// <summary>
+/// Each execution has its own claim. A task that has succeeded is claimed again only by a planner that a fault has kept from hearing of
+/// the success.
+/// </summary>
 /// <param name="simulator">The cluster.</param>
 /// <param name="overlapMax">How long after the success that may happen. Null allows it for as long as the fault lasts.</param>
 internal sealed class FinishedTasksStayFinishedChecker(Simulator simulator, TimeSpan? overlapMax = null) : IChecker, IObserver
 {
+    private readonly HashSet<AttemptId> _started = [];
     private string? _violation;
 
     public string Name => "FinishedTasksStayFinished";
@@ -24,7 +28,8 @@ internal sealed class FinishedTasksStayFinishedChecker(Simulator simulator, Time
     private string? Check(AttemptId attempt)
     {
         var evidence = simulator.Evidence;
-        if (evidence.Writes.ClaimOf(attempt) is not { } claim) return null;
+        if (evidence.Writes.ClaimOf(attempt) is not { } claim) return $"{attempt} began without a stored claim";
+        if (!_started.Add(attempt) && !evidence.WasDisrupted(claim, simulator.Elapsed)) return $"{attempt} began twice";
         var success = evidence.Writes.Of(attempt.Workflow).LastOrDefault(write => write.Cell.Key == claim.Cell.Key && write.At < claim.At
             && write.Cell.Status is { State: TaskState.Succeeded } status && status.Generation == attempt.Generation);
 

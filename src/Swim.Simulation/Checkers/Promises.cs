@@ -22,6 +22,7 @@ internal static class Promises
         new AllPlanChecker(),
         new NoLiveLossChecker(work),
         new AcknowledgedChangesHoldChecker(work.Cluster),
+        new RetryLimitsHoldChecker(work.Cluster),
         new EventuallyTerminalChecker(work),
         new OneVisibleResultChecker(work),
         new OutputsAreRightChecker(work),

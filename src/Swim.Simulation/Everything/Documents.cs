@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Expressions.Functions;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Outside;
@@ -22,33 +24,33 @@ internal sealed class Documents(Recipe recipe)
     ];
 
     /// <summary>Makes a workflow of one task.</summary>
-    public static ExpectedRun Job(string effect, int ms = 50) => Of("job", Call("t", effect, ms));
+    public static ExpectedRun Job(string effect, int ms = 50) => Of("job", Call(Jobs.TaskId, effect, ms));
 
     /// <summary>Makes a workflow whose task follows a delay. Empty lists as padding take much memory, and are quick to read.</summary>
     public static ExpectedRun Delayed(string effect, TimeSpan delay, int padding = 0)
     {
         var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
-        var call = Call("t", effect, 10);
+        var call = Call(Jobs.TaskId, effect, 10);
         if (padding > 0) ValueOf(call)["padding"] = Formula.ListOf(Enumerable.Range(0, padding).Select(static _ => new JsonArray()));
         call["depends_on"] = new JsonArray("wait");
-        return Of("job", wait, call);
+        return Of("job", wait, call) with { Delay = delay };
     }
 
     /// <summary>Makes a job for a reusable key. It need not run, since a later call may supersede or cancel it.</summary>
     public static ExpectedRun Keyed(string effect, TimeSpan delay, TimeSpan work)
     {
         // A late call runs the document of a newer one, and that is an effect of its own.
-        var call = Call("t", effect + " in ${{ $RUN.id }}", (int)work.TotalMilliseconds);
+        var call = Call(Jobs.TaskId, effect + " in ${{ $RUN.id }}", (int)work.TotalMilliseconds);
         if (delay == TimeSpan.Zero) return Of("keyed", call) with { Effects = 0 };
         var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
         call["depends_on"] = new JsonArray("wait");
-        return Of("keyed", wait, call) with { Effects = 0 };
+        return Of("keyed", wait, call) with { Effects = 0, Delay = delay };
     }
 
     /// <summary>Makes a job that fails for good.</summary>
     public static ExpectedRun Failing(string effect)
     {
-        var call = Call("t", effect, 500);
+        var call = Call(Jobs.TaskId, effect, 500);
         ValueOf(call)["mood"] = ProbeTool.Broken;
         return Of("failing", call) with { Effects = 0 };
     }
@@ -104,6 +106,8 @@ internal sealed class Documents(Recipe recipe)
         return candidates.Where(recipe.Has).Cast<Feature?>().FirstOrDefault() switch
         {
             Feature.Graphs => graph,
+            // Some jobs wait for longer than a short retention period.
+            Feature.Delays when recipe.Has(Feature.ShortRetention) && prng.Chance(250) => Delayed(effect, TimeSpan.FromSeconds(60)),
             Feature.Delays => Delayed(effect, prng.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30))),
             Feature.Batches => Batch(effect, 2 + prng.Next(20), prng.Next(500)),
             Feature.Flows => recipe.Has(Feature.Workers) ? FlowGenerator.DrawForWorkers(graph, prng) : FlowGenerator.Draw(graph, prng),

@@ -28,7 +28,7 @@ internal static class InsideCheckers
         if (recipe.Has(Feature.ScheduleEdits))
         {
             var prng = recipe.Draw("schedules");
-            var ledger = new ScheduleLedger(work.Cluster, new Troubles(prng, recipe.Nodes).Until(recipe.HealAt));
+            var ledger = new ScheduleLedger(work.Cluster, new Troubles(prng, recipe.Nodes).Observe(work.Cluster, recipe.HealAt));
             ScheduleClient.StartTwo(ledger, prng);
             all.AddRange(Promises.OfSchedules(ledger));
         }

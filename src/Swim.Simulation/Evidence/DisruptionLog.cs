@@ -19,6 +19,9 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher
     private readonly Dictionary<int, Interval> _current = [];
     private readonly Dictionary<int, (SimProcess? Process, ulong Ring, TimeSpan ClockStep)> _previous = [];
 
+    /// <summary>Raised at each sample in which a node is disrupted, or was until now.</summary>
+    public event Action? Disrupted;
+
     /// <summary>True if the node was disrupted in one of these ways during that time, or was still recovering.</summary>
     public bool Affected(int node, TimeSpan from, TimeSpan to, Disruption kinds = Disruption.AnyFault) =>
         _intervals.Exists(interval => interval.Node == node && (interval.Kinds & kinds) != 0
@@ -42,6 +45,7 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher
             // The first start of the cluster is no fault.
             if (cluster.Faults.Count == 0) kinds &= Disruption.MemoryPressure | Disruption.ClockSkew;
             if (_current.TryGetValue(node.Index, out var current)) current.To = cluster.Elapsed;
+            if (((kinds | (current?.Kinds ?? 0)) & Disruption.AnyFault) != 0) Disrupted?.Invoke();
             if (current?.Kinds != kinds) _intervals.Add(_current[node.Index] = new Interval(node.Index, kinds, cluster.Elapsed));
         }
     }

@@ -79,6 +79,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
             return $"call {lost.Id} of {lost.Key} was answered with {lost.Answer} at {lost.AnsweredAt}, and no job has run for it";
         if (calls.Find(call => WasStoppedWithoutCause(call, calls)) is { } stopped)
             return $"{stopped.Answer} of {stopped.Key} was stopped before any later call had been sent";
+        if (calls.Find(call => WasSkippedForFinishedJob(cluster, call, ends)) is { } skipped)
+            return $"call {skipped.Id} of {skipped.Key} was skipped for {skipped.Answer}, which had finished before {skipped.SentAt}";
         return FindOverlaps(calls, ends).Concat(FindIgnoredCancels(calls, ends)).Concat(FindOldArguments(calls, ends))
             .Concat(FindSecondJobs(calls, ends)).Where(anomaly => !IsExcused(cluster, anomaly, calls))
             .Select(anomaly => $"{calls[0].Key}: {anomaly.Description}").FirstOrDefault();
@@ -87,6 +89,17 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
     private bool WasStoppedWithoutCause(KeyCall call, List<KeyCall> calls) => call.Owns(call.Answer)
         && evidence.Writes.Of(call.Answer!.Value).FirstOrDefault(static write => write.Kind == CellKind.Phase) is { } stop
         && !calls.Exists(other => other.Id > call.Id && other.SentAt <= stop.At) && !HadTwoCoordinators(stop.Workflow, stop.At, calls);
+
+    private bool WasSkippedForFinishedJob(Simulator cluster, KeyCall call, ILookup<ulong?, HandlerCall> ends)
+    {
+        if (!IsSkip(call) || ends[call.Answer?.Place].FirstOrDefault() is not { Attempt: var attempt }) return false;
+        var writes = evidence.Writes.Of(call.Answer!.Value).ToList();
+        var success = writes.Find(write => write is { Kind: CellKind.Status, Cell.Status.State: TaskState.Succeeded }
+            && write.Cell.Key.Subkey.A == (ulong)attempt.Task && write.At < call.SentAt);
+        if (success is null) return false;
+        var mayBeUnknown = success.IsLost || writes.Exists(write => evidence.WasUninformed(write, missed => missed == success));
+        return !(mayBeUnknown && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id));
+    }
 
     private bool IsExcused(Simulator cluster, Anomaly anomaly, List<KeyCall> calls) => anomaly.Executions.Any(execution =>
         (HadTwoCoordinators(RunOf(execution), execution.At, calls) && cluster.Excuses.Use(Excuse.EachSideRunsKey, execution.Run))

@@ -7,7 +7,8 @@ using Swim.Simulation.Evidence;
 namespace Swim.Simulation.Outside;
 
 /// <summary>
-/// Acknowledged work is there until it is deleted or expires. It ends, and what was meant to succeed has had its effects.
+/// Acknowledged work is there until it is deleted or expires. It ends, and what was meant to succeed has had its effects, but not
+/// before its delay.
 /// </summary>
 internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evidence) : IChecker
 {
@@ -27,7 +28,8 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
         var effects = transcript.Calls.ToLookup(static call => call.Run);
         var violations =
             from job in transcript.Replaced.Concat(transcript.Jobs)
-            let wrong = CheckPresence(cluster, job) ?? CheckEffects(cluster, job, effects[$"{job.Id}"])
+            let wrong = CheckPresence(cluster, job) ?? CheckDelay(cluster, job, effects[$"{job.Id}"])
+                ?? CheckEffects(cluster, job, effects[$"{job.Id}"])
             where wrong is not null && !MayBeGone(cluster, job)
             select $"{job} {wrong}";
         return violations.FirstOrDefault();
@@ -43,12 +45,23 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
             return $"is not found since {missingSince.TotalSeconds:0.0} s, but has neither expired nor been deleted on request";
 
         // The deletion log measures the retention period by timestamps. This measures it in true time.
-        var clockError = TimeSpan.FromMilliseconds(2 * evidence.ClockErrorMsOf(job.Id))
-            + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
-        return deletion.WasRequested || deletion.Tombstone.At - job.Submitted + clockError >= cluster.World.Forgetting.Retention
+        var age = deletion.Tombstone.At - job.Submitted + ClockErrorOf(cluster, job);
+        return deletion.WasRequested || age >= cluster.World.Forgetting.Retention
             ? null
             : $"expired at {deletion.Tombstone.At.TotalSeconds:0.0} s";
     }
+
+    private string? CheckDelay(Simulator cluster, Job job, IEnumerable<HandlerCall> calls)
+    {
+        var delay = transcript.DocumentOf(job).Delay;
+        if (delay == TimeSpan.Zero || evidence.Requests.WasSent<RescheduleCommand>(job.Id)) return null;
+        return calls.FirstOrDefault(call => call.At + ClockErrorOf(cluster, job) < job.Submitted + delay) is { } early
+            ? $"ran at {early.At.TotalSeconds:0.0} s despite its delay of {delay.TotalSeconds:0.0} s"
+            : null;
+    }
+
+    private TimeSpan ClockErrorOf(Simulator cluster, Job job) => TimeSpan.FromMilliseconds(2 * evidence.ClockErrorMsOf(job.Id))
+        + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
 
     private string? CheckEffects(Simulator cluster, Job job, IEnumerable<HandlerCall> calls)
     {

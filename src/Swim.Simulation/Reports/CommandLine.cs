@@ -26,7 +26,7 @@ public sealed record CommandLine
           --minutes   tries new seeds for so long, and shrinks the first run that fails
           --trace     every event and notice of one run on standard error
           --sabotage  damages a random victim in everything (the default) or methods, and reports whether a checker notices:
-                      {string.Join(", ", SabotageKind.All.Select(static kind => kind.Name))}
+                      {SabotageKind.Names}
         what a smaller run is told by:
           --without         the features that are left out of everything: Keys,History
           --keep-faults     the numbers of the faults that are kept: 3,7 or none
@@ -104,6 +104,7 @@ public sealed record CommandLine
             if (line.With(name, isFlag ? "" : arguments[++i]) is not { } read)
             {
                 fault = $"'{name}{(isFlag ? "" : " " + arguments[i])}' cannot be read.";
+                if (name == "--sabotage") fault += $" The kinds are {SabotageKind.Names}.";
                 return null;
             }
 

@@ -1,3 +1,4 @@
+using Swim.Core.Workflows.Expressions.Syntax;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Scenarios;
@@ -25,6 +26,8 @@ internal sealed record SabotageKind(string Name, Func<Simulator, Saboteur> Creat
             NeedsAnyOf = [Feature.Methods, Feature.Sagas, Feature.StubbornHandlers],
         },
     ];
+
+    public static string Names => string.Join(", ", All.Select(static kind => kind.Name));
 
     /// <summary>The features that provide a victim; null if any work does.</summary>
     public IReadOnlyList<Feature>? NeedsAnyOf { get; init; }

@@ -78,8 +78,7 @@ internal sealed class ScheduleClient(ScheduleLedger ledger, ScheduleHistory sche
     private void Ask(ScheduleCommand command, Prng doors)
     {
         if (ledger.Cluster.Nodes.Where(static node => node.Serves).ToList() is not [_, ..] nodes) return;
-        var (now, settled) = (ledger.NowMs, ledger.Troubles.All.AfterGap(ledger.NowMs, ScheduleLedger.PromptMs));
-        var edit = Filled(new ScheduleEdit(command, now, settled, settled == now + ScheduleLedger.PromptMs));
+        var edit = Filled(new ScheduleEdit(command, ledger.NowMs, ledger.Troubles.All));
         schedule.Edits.Add(edit);
         nodes[doors.Next(nodes.Count)].Ask(edit.Command, reply => edit.Reply = reply);
     }

@@ -2,9 +2,14 @@ using Swim.Core.Contract;
 
 namespace Swim.Simulation.Schedules;
 
-/// <summary>A command about a schedule, as its client saw it. From <paramref name="SettledMs"/> on, all owners know what it did.</summary>
-internal sealed record ScheduleEdit(ScheduleCommand Command, long AskedMs, long SettledMs, bool IsCalm)
+/// <summary>A command about a schedule, as its client saw it.</summary>
+internal sealed record ScheduleEdit(ScheduleCommand Command, long AskedMs, Spells Disruptions)
 {
+    /// <summary>From this time on, all owners know what it did.</summary>
+    public long SettledMs => Disruptions.AfterGap(AskedMs, ScheduleLedger.PromptMs);
+
+    public bool IsCalm => SettledMs == AskedMs + ScheduleLedger.PromptMs;
+
     /// <summary>Of a command that saves.</summary>
     public long PeriodMs { get; init; }
 

@@ -44,10 +44,6 @@ internal sealed class ScheduleLedger(Simulator cluster, Troubles troubles) : IOb
     public IEnumerable<WorkflowCells> CopiesOf(TickRun run) =>
         cluster.UpNodes.Select(node => Owners.Cells(node, run.Id)).OfType<WorkflowCells>();
 
-    /// <summary>True if a fault was planned for that time, and has really disrupted a node.</summary>
-    public bool WasDisrupted(Spells planned, long fromMs, long toMs) => planned.Touches(fromMs, toMs)
-        && cluster.Evidence.Disruptions.AffectedAnyNode(TimeSpan.FromMilliseconds(fromMs), TimeSpan.FromMilliseconds(toMs));
-
     public void OnWriting(int node, Cell cell, Now now)
     {
         var id = cell.Key.Workflow;

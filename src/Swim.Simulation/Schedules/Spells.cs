@@ -5,7 +5,11 @@ internal sealed class Spells
 {
     private readonly List<(long From, long To)> _all = [];
 
-    public void Add(long from, long to) => _all.Add((from, to));
+    public void Add(long from, long to)
+    {
+        if (_all is [.., var last] && last.From <= from && from <= last.To) _all[^1] = (last.From, Math.Max(last.To, to));
+        else _all.Add((from, to));
+    }
 
     public bool Touches(long from, long to) => _all.Exists(spell => spell.From <= to && from <= spell.To);
 

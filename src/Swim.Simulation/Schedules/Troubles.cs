@@ -9,6 +9,8 @@ internal sealed class Troubles(Prng prng, int nodes)
     /// <summary>Within so long, nodes notice a fault or its end, and agree again.</summary>
     private const long SettleMs = 14_000;
 
+    private const long UsualSkewMs = 100;
+
     public FaultPlan Faults { get; private set; } = new();
 
     /// <summary>When anything may be late.</summary>
@@ -21,7 +23,7 @@ internal sealed class Troubles(Prng prng, int nodes)
     public Spells Splits { get; } = new();
 
     /// <summary>How far a clock may be off.</summary>
-    public long SkewMs { get; private set; } = 100;
+    public long SkewMs { get; private set; } = UsualSkewMs;
 
     /// <summary>How long a command may be on its way during a fault.</summary>
     public long LagMs { get; private set; } = 7_000;
@@ -76,12 +78,20 @@ internal sealed class Troubles(Prng prng, int nodes)
         return Note((long)from.TotalMilliseconds, (long)until.TotalMilliseconds + SkewMs, All, Stalls, Splits);
     }
 
-    /// <summary>Somebody else has planned faults of every kind until then.</summary>
-    public Troubles Until(TimeSpan end)
+    /// <summary>Somebody else has planned faults until then. Only the times at which a node is really disrupted excuse anything.</summary>
+    public Troubles Observe(Simulator cluster, TimeSpan end)
     {
-        SkewMs = 8_600;
+        const long SkewMsMax = 8_600;
         LagMs = (long)end.TotalMilliseconds;
-        return Note(0, LagMs + SkewMs, All, Stalls, Splits);
+        EndMs = LagMs + SkewMsMax + SettleMs;
+        cluster.Evidence.Disruptions.Disrupted += () =>
+        {
+            var now = (long)cluster.Elapsed.TotalMilliseconds;
+            SkewMs = Math.Min(SkewMsMax, UsualSkewMs + (long)cluster.Skew.TotalMilliseconds);
+            var until = Math.Min(EndMs, now + SkewMs + SettleMs);
+            foreach (var kind in (Spells[])[All, Stalls, Splits]) kind.Add(Math.Min(now, until), until);
+        };
+        return this;
     }
 
     private static TimeSpan Time(long ms) => TimeSpan.FromMilliseconds(ms);

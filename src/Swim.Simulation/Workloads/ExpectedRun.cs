@@ -28,6 +28,9 @@ public sealed record ExpectedRun(byte[] Definition, IReadOnlyList<ExpectedTask> 
     /// <summary>Unless it is zero, the workflow must succeed, and its handlers have so many effects that the outside model hears.</summary>
     internal int Effects { get; init; }
 
+    /// <summary>How long after the submission its handlers may first run.</summary>
+    internal TimeSpan Delay { get; init; }
+
     /// <summary>True for a graph of plain tasks, whose ends are known beforehand.</summary>
     internal bool IsGraph => Tasks.Count > 0;
 

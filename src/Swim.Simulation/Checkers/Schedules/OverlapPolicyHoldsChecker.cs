@@ -26,10 +26,10 @@ internal sealed class OverlapPolicyHoldsChecker(ScheduleLedger ledger) : Schedul
     // A trigger starts its run at once, also beside a tick that is on its way. A tick does not wait for owners that cannot be reached.
     private Excuse? ExcuseFor(TickRun open, TickRun run)
     {
-        if (Ledger.WasDisrupted(Troubles.Splits, open.BegunMs - ScheduleLedger.PromptMs, run.BegunMs)) return Excuse.OverlapInPartition;
+        if (Troubles.Splits.Touches(open.BegunMs - ScheduleLedger.PromptMs, run.BegunMs)) return Excuse.OverlapInPartition;
         if (open.CountingTrigger is not { } trigger) return null;
         if (trigger.Reply is not Submitted || trigger.SettledMs > run.BegunMs) return Excuse.OverlapWithTrigger;
-        return Ledger.WasDisrupted(Troubles.Stalls, run.BegunMs, run.BegunMs) ? Excuse.TriggerOutOfReach : null;
+        return Troubles.Stalls.Touches(run.BegunMs, run.BegunMs) ? Excuse.TriggerOutOfReach : null;
     }
 
     // Of two runs under one key, the greater ID is cancelled.

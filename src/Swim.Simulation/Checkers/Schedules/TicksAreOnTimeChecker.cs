@@ -30,8 +30,7 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
     private bool MayWait(ScheduleHistory schedule, ScheduleEdit version, long tick, long latest)
     {
         var allows = version.Timing.Overlap == OverlapPolicy.Allow;
-        if (Ledger.WasDisrupted(allows ? Troubles.Stalls : Troubles.All, tick - Troubles.SkewMs, latest))
-            return Waits(Excuse.TickWaitsForNodes);
+        if ((allows ? Troubles.Stalls : Troubles.All).Touches(tick - Troubles.SkewMs, latest)) return Waits(Excuse.TickWaitsForNodes);
         if (allows) return false;
         var keepsUp = IsOnTime(schedule, version, tick - version.PeriodMs) && schedule.Backfills(tick - IdleMs, latest) is [];
         if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning) return false;
