@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Swim.Core.Kernel;
-using Swim.Core.Runs;
 
 namespace Swim.Simulation;
 

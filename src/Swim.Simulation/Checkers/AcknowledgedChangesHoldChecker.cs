@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Simulation.Evidence;

@@ -1,5 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers;

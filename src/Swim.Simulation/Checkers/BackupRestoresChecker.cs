@@ -1,11 +1,9 @@
 using System.Text;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Workloads;
 

@@ -4,7 +4,6 @@ using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
-using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
@@ -100,7 +99,8 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
         {
             if (!bucket.Context.Contains(dot) || _collected.Contains(cell.Key.Workflow)) continue;
             var held = bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey);
-            if (held?.CompareTo(cell) is null or < 0 && !cluster.Evidence.ExcusesRestamped(cell) && !cluster.Evidence.ExcusesRestamped(held))
+            if (held?.CompareTo(cell) is null or < 0
+                && !cluster.Evidence.ExcusesRestamped(cell) && !cluster.Evidence.ExcusesRestamped(held))
                 _violation ??= $"n{node.Index} has seen write {dot} of bucket {bucket.Number} and lacks its {cell.Key.Kind} cell of {cell.Key.Workflow}";
         }
     }

@@ -1,5 +1,3 @@
-using Swim.Core.Replication;
-
 namespace Swim.Simulation.Checkers;
 
 // These are the excuses of the checkers that look inside the nodes.

@@ -1,5 +1,4 @@
 using Swim.Core.Clocks;
-using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 

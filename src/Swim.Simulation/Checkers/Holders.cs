@@ -1,7 +1,6 @@
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
-using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 

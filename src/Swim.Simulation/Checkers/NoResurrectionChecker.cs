@@ -5,9 +5,7 @@ using Swim.Core.Kernel;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
-using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 

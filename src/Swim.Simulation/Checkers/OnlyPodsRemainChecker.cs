@@ -1,6 +1,5 @@
 using Swim.Core.Membership;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;

@@ -13,6 +13,9 @@ internal sealed class OwnersConvergeChecker : IChecker
     /// <inheritdoc/>
     public bool IsEventual => true;
 
+    /// <summary>False if nodes may hold forged cells, which the owners need not accept.</summary>
+    public bool ChecksHandoff { get; init; } = true;
+
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster)
     {
@@ -22,7 +25,7 @@ internal sealed class OwnersConvergeChecker : IChecker
             var digests = _owners.Of(bucket).Select(owner => (owner.Index, Digest: owner.Replica?.DigestOf(bucket) ?? 0)).ToList();
             var other = digests.FindIndex(owner => owner.Digest != digests[0].Digest);
             if (other >= 0) return $"n{digests[0].Index} and n{digests[other].Index} hold different cells of bucket {bucket}";
-            if (bucket != Buckets.System && FindCellLeftBehind(cluster, bucket) is { } missing) return missing;
+            if (ChecksHandoff && bucket != Buckets.System && FindCellLeftBehind(cluster, bucket) is { } missing) return missing;
         }
 
         return null;

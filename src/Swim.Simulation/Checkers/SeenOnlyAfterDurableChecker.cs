@@ -3,7 +3,6 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Replication.Push;
-using Swim.Simulation.Faults;
 
 namespace Swim.Simulation.Checkers;
 
@@ -86,7 +85,8 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
         : null;
 
     private bool IsUndurable(int node, int bucket, Dot dot) =>
-        _undurable[node].Any(frames => frames.Any(frame => frame.Bucket == bucket && frame.Cells.Any(cell => cell.Dot == dot && !IsRestamped(cell))));
+        _undurable[node].Any(frames =>
+            frames.Any(frame => frame.Bucket == bucket && frame.Cells.Any(cell => cell.Dot == dot && !IsRestamped(cell))));
 
     // Each node gives the cell its own new timestamp, so one that it has stored long ago can arrive again.
     private bool IsRestamped(Cell cell) => _cluster?.Evidence.ExcusesRestamped(cell) == true;

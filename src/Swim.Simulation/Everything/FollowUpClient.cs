@@ -83,7 +83,8 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         });
     });
 
-    private bool MayBeUndone(WorkflowId id) => cluster.Evidence.LostWrites(id) || cluster.Evidence.ClockErrorMsOf(id) > Operators.LargeStepMs;
+    private bool MayBeUndone(WorkflowId id) =>
+        cluster.Evidence.LostWrites(id) || cluster.Evidence.ClockErrorMsOf(id) > Operators.LargeStepMs;
 
     private bool IsOpen(WorkflowId id) => transcript.Find(id) is { HasEnded: false, CollectedSince: null };
 

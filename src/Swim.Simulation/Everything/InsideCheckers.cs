@@ -2,7 +2,6 @@ using Swim.Simulation.Backups;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Sagas;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Schedules;
 using Swim.Simulation.Workloads;
 

@@ -46,7 +46,8 @@ internal sealed class ReusableKeyClient(Simulator cluster, Transcript transcript
         BucketCommand command = policy is null
             ? new CancelKeyCommand(Caller.Namespace, key, id) { IsNewCall = isNew }
             : SubmissionOf(new JobTerms { Policy = policy.Value, Call = id }, delay) with { IsNewCall = isNew };
-        var call = new KeyCall(key, id, (command as SubmitCommand)?.Id) { SentAt = cluster.Elapsed, IsReplace = policy == KeyPolicy.Replace };
+        var call =
+            new KeyCall(key, id, (command as SubmitCommand)?.Id) { SentAt = cluster.Elapsed, IsReplace = policy == KeyPolicy.Replace };
         checker.Calls.Add(call);
         var triesLeft = 6;
         Try();

@@ -61,7 +61,8 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
     public void OnHistoryDamaged(int node)
     {
         var machine = cluster.Nodes[node];
-        var packs = machine.DamagedHistory.SelectMany(name => machine.Copies.Files.GetValueOrDefault(HistoryFile.NumberOf(name)!.Value, []));
+        var packs =
+            machine.DamagedHistory.SelectMany(name => machine.Copies.Files.GetValueOrDefault(HistoryFile.NumberOf(name)!.Value, []));
         var affected = packs.SelectMany(static pack => pack).Select(static cell => cell.Key.Workflow).ToHashSet();
         Lose(node, On(node).Where(write => affected.Contains(write.Workflow)));
     }

@@ -1,5 +1,3 @@
-using Swim.Core.Api;
-
 namespace Swim.Simulation.Evidence;
 
 /// <summary>The ways in which faults can affect a node.</summary>

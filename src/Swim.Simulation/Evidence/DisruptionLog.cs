@@ -1,5 +1,4 @@
 using Swim.Core.Kernel;
-using Swim.Core.Workflows.Expressions.Values;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;

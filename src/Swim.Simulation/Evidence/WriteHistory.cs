@@ -43,7 +43,8 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         Of(workflow).Where(static write => write.Kind == CellKind.Definition);
 
     public TrackedWrite? ClaimOf(AttemptId attempt) => Of(attempt.Workflow).FirstOrDefault(write =>
-        write.IsClaim && write.Cell.Timestamp.Value == attempt.Token && write.Cell.Key.Subkey.A == (ulong)attempt.Task);
+        write.IsClaim && write.Cell.Timestamp.Value == attempt.Token && write.Cell.Key.Subkey.A == (ulong)attempt.Task
+        && write.Cell.Status.Attempt == attempt.Attempt);
 
     public void OnWriting(int node, Cell cell, Now now)
     {
@@ -81,8 +82,10 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         var owners => owners.Length < 2,
     };
 
+    // A context forgets writers whose cells were all overwritten. But having one submission doesn't mean knowing of another.
     private static bool Knows(Bucket bucket, Cell cell) => bucket.Context.Contains(cell.Dot)
-        || bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0;
+        || (cell.Key.Kind != CellKind.Definition
+            && bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0);
 
     private int[] ExecutorsOf(Cell cell, ReplicaCore replica)
     {

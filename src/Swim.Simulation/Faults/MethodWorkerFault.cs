@@ -1,5 +1,3 @@
-using Swim.Core.Execution.Workers;
-
 namespace Swim.Simulation.Faults;
 
 /// <summary>A worker of workflow methods is killed, or its stream goes silent. It connects again after <paramref name="Away"/>.</summary>

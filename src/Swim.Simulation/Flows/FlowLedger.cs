@@ -7,7 +7,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 using TaskStatus = Swim.Core.Crdt.TaskStatus;
@@ -138,7 +137,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
         if (RunOf(cell.Key.Workflow)?.Root is not { } root || _unforeseen.Contains(root)) return;
         _writes.Add((node, root, cell.Dot));
-        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough } && WasAffected(Disruption.MemoryPressure))
+        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough }
+            && WasAffected(Disruption.MemoryPressure))
             GiveUp(root, Excuse.TaskLackedMemory);
         var isAhead = cell.Timestamp.PhysicalMs > Math.Min(now.WallMs, work.Cluster.TrueMs) + HybridLogicalClock.AcceptAheadMs;
         if (isAhead && WasAffected(Disruption.WrongClock, since: TimeSpan.Zero)) GiveUp(root, Excuse.StampsInFuture);

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Simulation.Outside;
 

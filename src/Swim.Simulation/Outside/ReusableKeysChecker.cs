@@ -1,9 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 
 namespace Swim.Simulation.Outside;
 

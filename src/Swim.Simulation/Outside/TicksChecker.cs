@@ -5,7 +5,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Everything;
-using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Outside;
 

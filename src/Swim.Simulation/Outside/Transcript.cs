@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Primitives;
 using Swim.Simulation.Scenarios;
 
 namespace Swim.Simulation.Reports;

@@ -23,7 +23,7 @@ internal static class SabotageReport
         foreach (var scenario in runs.GroupBy(static run => run.Spec.Scenario.Name))
         {
             var (caught, effective) = Count(scenario);
-            to.WriteLine($"{runs[0].Spec.Sabotage!.Name} in {scenario.Key}: caught in {caught} of the {effective} runs where it took effect");
+            to.WriteLine($"{runs[0].Spec.Sabotage!.Name} in {scenario.Key}: caught in {caught} of {effective} runs where it took effect");
         }
     }
 

@@ -27,6 +27,7 @@ internal sealed class LoseRun(Simulator cluster) : Saboteur(cluster), IObserver
         return false;
     });
 
-    private static (CellKey, byte[]) TombstoneOf(WorkflowCells cells) =>
-        (new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(cells.Created, WorkflowState.Succeeded)));
+    private static (CellKey, byte[]) TombstoneOf(WorkflowCells cells) => (
+        new CellKey(cells.Id, CellKind.Tombstone, default),
+        CellPayloads.Encode(new TombstoneValue(cells.Created, WorkflowState.Succeeded)));
 }

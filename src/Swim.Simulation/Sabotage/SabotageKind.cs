@@ -1,4 +1,3 @@
-using Swim.Core.Workflows.Expressions.Syntax;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Scenarios;
@@ -32,8 +31,9 @@ internal sealed record SabotageKind(string Name, Func<Simulator, Saboteur> Creat
     /// <summary>The features that provide a victim; null if any work does.</summary>
     public IReadOnlyList<Feature>? NeedsAnyOf { get; init; }
 
-    public IReadOnlyList<Scenario> Scenarios =>
-        NeedsAnyOf?.Contains(Feature.Methods) == false ? [EverythingScenario.Scenario] : [EverythingScenario.Scenario, MethodsScenario.Scenario];
+    public IReadOnlyList<Scenario> Scenarios => NeedsAnyOf?.Contains(Feature.Methods) == false
+        ? [EverythingScenario.Scenario]
+        : [EverythingScenario.Scenario, MethodsScenario.Scenario];
 
     public static SabotageKind? Find(string name) => All.FirstOrDefault(kind => kind.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Simulation.Checkers;

@@ -78,7 +78,7 @@ internal static class LiarScenario
             new LiesAreMergedChecker(liar),
             new NoNodeSpinsChecker(work.Cluster),
             new LaterWorkEndsChecker(work, SilentFrom),
-            new OwnersConvergeChecker(),
+            new OwnersConvergeChecker { ChecksHandoff = false },
             new FullViewChecker(),
             new EqualViewsChecker(),
             new AllPlanChecker(),

@@ -34,7 +34,8 @@ internal static class SlowScenario
             // Frames keep their order, so the fault lasts until the last delayed one is taken.
             HealAt = recovers + delay + Second,
             // Two planners overlap for less than this at a takeover.
-            Checkers = static work => [.. Promises.All(work), new FinishedTasksStayFinishedChecker(work!.Cluster, TimeSpan.FromSeconds(10))],
+            Checkers = static work =>
+                [.. Promises.All(work), new FinishedTasksStayFinishedChecker(work!.Cluster, TimeSpan.FromSeconds(10))],
         };
     }
 }

@@ -2,7 +2,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Workloads;
 using Xunit;

@@ -27,7 +27,8 @@ public sealed class SabotageTests
         var alone = whole with { Plan = (prng, nodes) => WithOnly(checker, whole.Plan(prng, nodes)) };
         var specs = Enumerable.Range(1, 30).Select(seed => new RunSpec(alone, 1, (ulong)seed) { Sabotage = SabotageKind.Find(kind) });
 
-        var caught = specs.Select(static spec => ScenarioRunner.Run(spec)).First(static run => run.Sabotage!.HasTakenEffect);
+        // Some victims are another checker's responsibility.
+        var caught = specs.Select(static spec => ScenarioRunner.Run(spec)).First(static run => run.Sabotage!.IsCaught);
 
         Assert.Contains(checker, caught.Sabotage!.CaughtBy);
         Assert.Empty(ScenarioRunner.Run(caught.Spec with { Sabotage = null }).Broken);

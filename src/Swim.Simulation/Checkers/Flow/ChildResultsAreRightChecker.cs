@@ -37,7 +37,9 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
         var isUndone = end.IsSuccess && child.Run.Tasks.Any(at => child[at].State == TaskState.Failed && child.Cells.ResultsOf(at).Any());
         // A rule that one side has met stays met, unless a success is undone.
         var mayStand = end.IsSuccess && !isUndone && (IsStoppedFromOutside(child) || (due.IsFailure && (Accepts(state) || body.EndsEarly)));
-        return mayStand && UseAfterMerge(Excuse.SuccessOutlivesMerge, state, task) ? null : $"is {end}, and by its child {id} must be {due}";
+        return mayStand && UseAfterMerge(Excuse.SuccessOutlivesMerge, state, task)
+            ? null
+            : $"is {end}, and by its child {id} must be {due}";
     }
 
     protected override string? OfWrite(FlowWrite write)

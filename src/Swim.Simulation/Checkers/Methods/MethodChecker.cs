@@ -1,4 +1,3 @@
-using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Simulation.Methods;
 
@@ -67,5 +66,6 @@ internal abstract class MethodChecker : IChecker, IWatcher
         if (wrong is not null && !HasLostQuorum(run)) _violation ??= $"{subject} {wrong}";
     }
 
-    private bool HasLostQuorum(WorkflowId run) => Ledger.Cluster.Evidence.LostQuorum(run) && Ledger.Cluster.Excuses.Use(Excuse.QuorumLost, run);
+    private bool HasLostQuorum(WorkflowId run) =>
+        Ledger.Cluster.Evidence.LostQuorum(run) && Ledger.Cluster.Excuses.Use(Excuse.QuorumLost, run);
 }

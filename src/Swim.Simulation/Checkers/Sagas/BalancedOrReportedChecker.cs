@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Sagas;
 using Swim.Simulation.Workloads;

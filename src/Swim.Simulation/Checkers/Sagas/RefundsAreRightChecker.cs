@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Faults;
 using Swim.Simulation.Sagas;
 
 namespace Swim.Simulation.Checkers.Sagas;

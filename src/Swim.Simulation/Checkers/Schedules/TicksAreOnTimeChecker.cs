@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Control;
 using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Checkers.Schedules;
