@@ -82,10 +82,10 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         var owners => owners.Length < 2,
     };
 
-    // A context forgets writers whose cells were all overwritten. But having one submission doesn't mean knowing of another.
-    private static bool Knows(Bucket bucket, Cell cell) => bucket.Context.Contains(cell.Dot)
-        || (cell.Key.Kind != CellKind.Definition
-            && bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0);
+    // A context forgets writers whose cells were all overwritten, so an informed successor counts too.
+    private bool Knows(Bucket bucket, TrackedWrite write) => bucket.Context.Contains(write.Cell.Dot)
+        || (bucket.Find(write.Workflow)?.Find(write.Kind, write.Cell.Key.Subkey) is { } held
+            && Find(held) is { } successor && successor.At >= write.At && !successor.Missed.Contains(write));
 
     private int[] ExecutorsOf(Cell cell, ReplicaCore replica)
     {
@@ -102,7 +102,7 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
             _lags[(node, bucket.Number)] = lag = new ReplicaLag(bucket);
         var writes = InBucket(bucket.Number);
         while (lag.Compared < writes.Count) lag.Missing.Add(writes[lag.Compared++]);
-        lag.Missing.RemoveAll(write => Knows(bucket, write.Cell));
+        lag.Missing.RemoveAll(write => Knows(bucket, write));
         return [.. lag.Missing];
     }
 

@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
@@ -134,9 +135,18 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         if (run.View is null) return true;
         _caller.Ask(new RunStatusCommand(Caller.Namespace, run.Id), OnStatus);
         if (run.HasEnded) _caller.Ask(new ReadJournalCommand(Caller.Namespace, run.Id, 0, 0), OnJournal);
-        else if (run.Parent is null && Cluster.IsHealed && Cluster.Elapsed - Cluster.HealedAt > Patience && HasLateTimers())
-            CancelLateRun();
+        else if (Cluster.IsHealed && Cluster.Elapsed - Cluster.HealedAt > Patience) Intervene();
         return true;
+    }
+
+    // An operator ends a run that can't finish by itself, as the health check advises.
+    private void Intervene()
+    {
+        if (run.Parent is null && HasLateTimers()) CancelLateRun();
+        if (!ledger.HasOperator || run.Forces.Exists(static force => force.Answer is null)) return;
+        var hasLostDecision = Cluster.Evidence.Writes.Of(run.Id).Any(static write => write is { Kind: CellKind.JournalEntry, IsLost: true })
+            && Cluster.UpNodes.Any(node => Owners.Cells(node, run.Id)?.Method?.JournalIfRead?.IsBehind == true);
+        if (hasLostDecision && Cluster.Evidence.LostQuorum(run.Id) && Cluster.Excuses.Use(Excuse.QuorumLost, run.Id)) Force();
     }
 
     // A run may also wait for an earlier one with the same key.

@@ -43,15 +43,14 @@ internal static class BucketComparison
         var cells = bucket.Unsealed.ToDictionary(static cell => cell.Key);
         foreach (var cell in PacksOf(bucket).SelectMany(pack => copies.Files[pack.File][pack.Ordinal]))
         {
-            if (IsOutlived(cell)) continue;
             if (!cells.TryGetValue(cell.Key, out var other) || other.CompareTo(cell) < 0) cells[cell.Key] = cell;
         }
 
-        return cells;
+        return cells.Values.Where(cell => !IsOutlived(cell)).ToDictionary(static cell => cell.Key);
 
         // A planner starts a child without reading the pack that has the tombstone of an earlier child with that ID.
         bool IsOutlived(Cell cell) => cell.Key.Kind == CellKind.Tombstone
-            && bucket.Find(cell.Key.Workflow)?.Find(CellKind.Lineage, default)?.Timestamp > cell.Timestamp;
+            && cells.GetValueOrDefault(cell.Key with { Kind = CellKind.Lineage })?.Timestamp > cell.Timestamp;
     }
 
     private static IEnumerable<(int File, int Ordinal)> PacksOf(Bucket bucket) =>
