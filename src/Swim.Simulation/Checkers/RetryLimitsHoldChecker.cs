@@ -56,7 +56,12 @@ internal sealed class RetryLimitsHoldChecker(Simulator simulator) : IChecker, IO
         return simulator.Evidence.Writes.Of(attempt.Workflow)
             .Where(write => !missed.Any(unknown => (unknown.Node, unknown.At) == (write.Node, write.At)))
             .Select(write => FailedAttemptOf(write.Cell)).OfType<AttemptId>()
-            .Where(other => IsOfSameTask(other, attempt) && other.Attempt < attempt.Attempt)
+            .Where(other => IsOfSameTask(other, attempt) && other.Attempt < attempt.Attempt && !WasTakenForLost(other))
             .DistinctBy(static other => other.Attempt).Count();
     }
+
+    // The other side's record of a loss may win the merge, and a lost attempt doesn't count.
+    private bool WasTakenForLost(AttemptId attempt) => simulator.Evidence.Writes.Of(attempt.Workflow).Any(write =>
+        write is { Kind: CellKind.Status, Cell.Status: { State: TaskState.RetryWait } status } && FailedAttemptOf(write.Cell) is null
+        && ((int)write.Cell.Key.Subkey.A, status.Generation, status.Attempt) == (attempt.Task, attempt.Generation, attempt.Attempt));
 }

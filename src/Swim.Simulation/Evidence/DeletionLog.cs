@@ -105,14 +105,19 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
 
     private string? CheckChild(int node, WorkflowCells child, bool isRequested)
     {
-        var isOrphan = child.Parent is null && (Of(child.Id).Any(deletion => deletion.WasRequested || !child.IsOpen)
-            || writes.SubmissionsOf(child.Lineage!.Parent).Any(IsLost));
+        var isOrphan = child.Parent is null
+            && (Of(child.Id).Any(deletion => deletion.WasRequested || !child.IsOpen || Overrides(deletion))
+                || writes.SubmissionsOf(child.Lineage!.Parent).Any(IsLost));
         if (isOrphan || (isRequested && child.Root is { IsOpen: false })) return null;
 
         // A node that is short of memory deletes the compensations that have finished.
         var isSpentUndo = !child.IsOpen && child.AndAncestors().Any(static one => one.IsUndo);
         var hasLimit = cluster.Nodes[node].Replica!.Internals().Call.Settings.MemoryBytes < MemoryShares.Unbounded;
         return isSpentUndo && hasLimit ? null : $"although it is unfinished, or its run {child.RootId} is kept";
+
+        // A node that was cut off from the deletion has accepted the key again.
+        bool Overrides(Deletion deletion) => writes.SubmissionsOf(child.Id).Any(write => write.Missed.Contains(deletion.Tombstone))
+            && cluster.Excuses.Use(Excuse.DeletionWins, child.RootId);
 
         static bool IsLost(TrackedWrite submission) => submission.IsLost;
     }
