@@ -62,6 +62,6 @@ internal sealed class RetryLimitsHoldChecker(Simulator simulator) : IChecker, IO
 
     // The other side's record of a loss may win the merge, and a lost attempt doesn't count.
     private bool WasTakenForLost(AttemptId attempt) => simulator.Evidence.Writes.Of(attempt.Workflow).Any(write =>
-        write is { Kind: CellKind.Status, Cell.Status: { State: TaskState.RetryWait } status } && FailedAttemptOf(write.Cell) is null
-        && ((int)write.Cell.Key.Subkey.A, status.Generation, status.Attempt) == (attempt.Task, attempt.Generation, attempt.Attempt));
+        write.Kind == CellKind.AttemptEnd && CellPayloads.AttemptEnd(write.Cell).Lost
+        && write.Cell.Key.Subkey with { C = 0 } == CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, default));
 }
