@@ -5,7 +5,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
 using Swim.Simulation.Evidence;
-using Swim.Simulation.Network;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;

@@ -32,9 +32,10 @@ internal sealed class FloorMonotoneChecker(Simulator simulator) : IChecker, IObs
     /// <inheritdoc/>
     public void OnRestamped(int node)
     {
-        foreach (var (key, floor) in _seen.Where(seen => seen.Key.Node == node).ToList())
+        foreach (var key in _seen.Keys.Where(key => key.Node == node).ToList())
         {
-            if (floor.PhysicalMs >= simulator.TrueMs && simulator.Excuses.Use(Excuse.Restamped, key)) _seen.Remove(key);
+            var floor = simulator.Nodes[node].LastReplica!.FindInMemory(key.Bucket)?.Forgotten.Floor;
+            if (floor?.PhysicalMs >= simulator.TrueMs && simulator.Excuses.Use(Excuse.Restamped, key)) _seen.Remove(key);
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
                 // A key that has become free may be used again, and another cluster may have used it before the two joined.
                 if (_buried.TryGetValue((node.Index, workflow.Id), out var buried)
                     && workflow.All.Any(cell => cell.Timestamp < buried.Stamp && WrittenTicks(cell) < buried.SinceTicks
-                        && !IsOfAnotherCluster(cluster, cell, buried.Members))
+                        && !IsOfAnotherCluster(cluster, cell, buried.Members) && !cluster.Evidence.ExcusesRestamped(cell))
                     && !(MayBeUnreadable(cluster, replica, workflow) && excuses.Use(Excuse.DeletedRunIsUnreadable, workflow.Id)))
                     _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }

@@ -25,6 +25,9 @@ internal sealed class SoleCopiesAreFlaggedChecker : IChecker, IWatcher
 
     public void Look(Simulator cluster)
     {
+        // Nobody is left to remove the last pod.
+        if (cluster.Nodes.Count(static node => !node.HasLeft) == 1) _jobs.Clear();
+
         // No flag protects a pod that its platform terminates.
         _jobs.RemoveAll(job => job.Pod.HasVanished || !HoldersOf(cluster, job.Id).SequenceEqual([job.Pod]));
         foreach (var (pod, id) in _jobs)

@@ -1,4 +1,6 @@
+using Swim.Core.Cells;
 using Swim.Core.Kernel;
+using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;
@@ -6,7 +8,7 @@ using Swim.Simulation.Nodes;
 namespace Swim.Simulation.Evidence;
 
 /// <summary>Records when each node was disrupted, by sampling the machines at each look and after each fault.</summary>
-internal sealed class DisruptionLog(Simulator cluster) : IWatcher
+internal sealed class DisruptionLog(Simulator cluster) : IWatcher, IObserver
 {
     /// <summary>Stands for the workers in place of a node index.</summary>
     public const int Workers = -1;
@@ -31,6 +33,12 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher
 
     public void OnWorkerFault(bool isKilled, TimeSpan away) => _intervals.Add(
         new Interval(Workers, isKilled ? Disruption.Crash : Disruption.MessageLoss, cluster.Elapsed) { To = cluster.Elapsed + away });
+
+    // A node may be short of memory only between two looks.
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough }) Sample(isAfterFault: false);
+    }
 
     public void Look(Simulator cluster) => Sample(isAfterFault: false);
 

@@ -21,7 +21,7 @@ internal sealed class FaultEvidence
         Disruptions = new DisruptionLog(cluster);
         Requests = new RequestLog(cluster);
         Deletions = new DeletionLog(cluster, Writes, Requests);
-        foreach (var observer in (IObserver[])[Writes, Disks, Requests, Deletions]) cluster.World.Observers.Add(observer);
+        foreach (var observer in (IObserver[])[Writes, Disks, Disruptions, Requests, Deletions]) cluster.World.Observers.Add(observer);
         cluster.Watchers.AddRange([Disks, Disruptions]);
     }
 

@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Workflows.Expressions.Functions;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Workers;
 

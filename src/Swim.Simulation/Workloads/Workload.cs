@@ -182,8 +182,15 @@ public sealed class Workload
             else waiting[submission.Id] = $"n{node.Index} answered about {submission.Id} with {reply}";
             // A handler that ignores its token may report a success late, which is then undone.
             if (reply is Refused { Code: "BUSY" } or Shown { View.State: WorkflowState.RollingBack })
-                After(TimeSpan.FromMilliseconds(300), () => ReadEnd(submission, node, waiting));
+                After(TimeSpan.FromMilliseconds(300), () => ReadEndOnceServed(submission, node, waiting));
         });
+
+    // An operator may have restarted the node meanwhile.
+    private void ReadEndOnceServed(Submission submission, SimNode node, SortedDictionary<WorkflowId, string> waiting)
+    {
+        if (node.Serves) ReadEnd(submission, node, waiting);
+        else After(TimeSpan.FromMilliseconds(300), () => ReadEndOnceServed(submission, node, waiting));
+    }
 
     private Submission Draw(Func<int, bool, ExpectedRun> generate, int tasksMax)
     {
