@@ -18,6 +18,7 @@ internal sealed class PrometheusScrape : IDisposable
 
     public PrometheusScrape(Meter meter)
     {
+        RuntimeMetricsGuard.Install();
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             if (!ReferenceEquals(instrument.Meter, meter)) return;

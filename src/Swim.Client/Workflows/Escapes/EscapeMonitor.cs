@@ -16,7 +16,7 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     private bool _hasReportedTimer;
     private bool _isHolding;
 
-    static EscapeMonitor() => AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => Current?.OnThrown(thrown.Exception);
+    static EscapeMonitor() => AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => Current?.OnThrown(thrown?.Exception);
 
     /// <summary>The monitor of the workflow code that this thread is running, or null.</summary>
     [field: ThreadStatic]
@@ -120,11 +120,18 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
         return !isRunning;
     }
 
-    private void OnThrown(Exception exception)
+    // When the heap is full, the runtime raises the event without arguments. An exception that escapes from here would abort the process.
+    private void OnThrown(Exception? exception)
     {
+        if (exception is null or OutOfMemoryException) return;
         run.Steps.OnThrown(exception);
-
-        // A failed allocation in here would raise the event again, without end.
-        if (exception is not OutOfMemoryException) Faults.OnThrown(exception, run.Steps.Draft.IsReplay);
+        try
+        {
+            Faults.OnThrown(exception, run.Steps.Draft.IsReplay);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Only a warning about an unobserved fault is lost.
+        }
     }
 }
