@@ -5,8 +5,8 @@ using Swim.Core.Schedules;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Chooses what the second pass of a backup adds: submissions, new schedules and events, and nothing that has come of them. A later result could again
-/// stand for a job that the backup lacks.
+/// Chooses what the second pass of a backup adds: submissions, saved schedules and events, and nothing that has come of them. A later result
+/// could again stand for a job that the backup lacks.
 /// </summary>
 internal static class LateCells
 {
@@ -52,7 +52,8 @@ internal static class LateCells
         var events = cells.Where(cell => cell.Key.Kind == CellKind.Event && cell.Timestamp.PhysicalMs >= sinceMs);
         var definition = cells.Find(static cell => cell.Key.Kind == CellKind.Definition);
         var isChild = cells.Exists(static cell => cell.Key.Kind == CellKind.Lineage);
-        if (definition is null || definition.Timestamp.PhysicalMs < sinceMs || isChild) return events;
+        var savedSchedule = cells.Find(static cell => ScheduleVersions.IsVersion(cell) && !ScheduleVersions.IsDeletion(cell));
+        if (definition is null || (savedSchedule ?? definition).Timestamp.PhysicalMs < sinceMs || isChild) return events;
         return ScheduleClock.Has(definition.Key.Workflow)
             ? cells.Where(static cell => cell.Key.Kind is not (CellKind.ScheduleProgress or CellKind.TriggeredRun))
             : SubmissionOf(cells, definition).Concat(events);

@@ -84,7 +84,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         _store.Packs.LoadAt(bucket, PackPlaces.Of(fresh));
         foreach (var cell in fresh.Where(static cell => !IsOfOldMembers(cell)))
         {
-            bucket.Merge(WithOwnVoter(cell));
+            // A schedule's tombstone would discard a schedule of the same name that was created during the backup.
+            if (cell.Key.Kind != CellKind.Tombstone || !ScheduleVersions.IsSchedule(cell.Key.Workflow)) bucket.Merge(WithOwnVoter(cell));
             // The old writers never write again, so no gap below their last cell will ever be filled.
             bucket.Context.AddRange(cell.Dot.Writer, 1, cell.Dot.Seq);
             _store.Clock.Restore(cell.Timestamp);

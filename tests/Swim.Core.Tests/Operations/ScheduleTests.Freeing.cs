@@ -1,4 +1,5 @@
 using System.Text;
+using Swim.Core.Backups;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -197,6 +198,21 @@ public sealed partial class ScheduleTests
 
         AssertAllHold('b');
         Assert.False(Assert.IsType<ScheduleShown>(Do(ScheduleAction.Get)).View!.IsPaused);
+    }
+
+    [Fact]
+    public void The_second_pass_of_a_backup_includes_a_schedule_that_was_recreated_during_the_first()
+    {
+        UseBriefGrace();
+        SaveVersion('a');
+        Do(ScheduleAction.Delete);
+        _cluster.RunFor(1_000);
+        var sinceMs = ScheduleVersions.SavedAt(Copies[0]!).PhysicalMs;
+        Assert.Empty(LateCells.Of(Copies[0]!.All, sinceMs));
+
+        SaveVersion('b');
+
+        Assert.Contains(ScheduleVersions.CurrentOf(Copies[0])!.Dot, LateCells.Of(Copies[0]!.All, sinceMs).Select(static cell => cell.Dot));
     }
 
     [Fact]

@@ -16,7 +16,9 @@ internal static class ScheduleVersions
     public static Cell? CurrentOf(WorkflowCells? cells) =>
         cells is not null && IsSchedule(cells.Id) ? cells.Find(CellKind.Schedule, default) : null;
 
-    public static bool Exists(WorkflowCells? cells) => CurrentOf(cells)?.Payload.Span.SequenceEqual(CellPayloads.Empty) == false;
+    public static bool IsDeletion(Cell version) => version.Payload.Span.SequenceEqual(CellPayloads.Empty);
+
+    public static bool Exists(WorkflowCells? cells) => CurrentOf(cells) is { } version && !IsDeletion(version);
 
     /// <summary>When a workflow was submitted, or a schedule last saved or deleted. Collection goes by this time.</summary>
     public static HlcTimestamp SavedAt(WorkflowCells cells) => CurrentOf(cells)?.Timestamp ?? cells.Created;
