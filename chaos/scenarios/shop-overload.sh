@@ -5,7 +5,7 @@
 
 readonly CROWDED_SHOPS=(a b c)
 readonly GRAY_FAILURES=(exhaust_heap hang_disk stall_clients block_thread_pool)
-readonly FLOOD_JOB='tasks: [{ id: a, wait_for: { delay: 60s } }]'
+readonly FLOOD_JOB='tasks: [{ id: a, wait_for: { delay: 120s } }]'
 readonly LARGE_RESULT="tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: \$INPUT } }]"
 
 means_shop_overload() { has_tracer && means_shop_pair; }
@@ -22,8 +22,8 @@ submit_large() {
 
 flood_shop() {
   until [[ -e $WORK/closed ]]; do
-    submit_large "$1" "$FLOOD_JOB" 300000
-    sleep 0.2
+    submit_large "$1" "$FLOOD_JOB" 600000
+    sleep 0.5
   done >"$WORK/flood-$1"
 }
 
@@ -89,7 +89,7 @@ check_crowded_shop() {
   prove orders "$orders" "$(awk '$(NF - 1) == 200' "$WORK"/requests-* | wc -l)"
   prove charges "$(acts production '*.charge')" "$orders" "$orders"
   prove large_jobs "$(wc -l <"$WORK/acknowledged")"
-  prove large_jobs_rejected "$(cat "$WORK"/flood-* | grep -c 'MEMORY_FULL\|BUSY')"
+  prove large_jobs_rejected "$(cat "$WORK"/flood-* | grep -c MEMORY_FULL)"
   prove heap_exhaustions "$(shop_events 'chaos: caught')"
   prove stalls_reported "$(shop_events '\[1176\]\|\[1040\]')"
   prove workflows_blamed "$(shop_events '\[1042\]')" 0 0

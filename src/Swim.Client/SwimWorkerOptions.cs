@@ -63,6 +63,9 @@ public sealed class SwimWorkerOptions
     /// </remarks>
     public TimeSpan? PlatformStopTimeout { get; set; }
 
+    /// <summary>True if <see cref="PlatformStopTimeout"/> is the default of a platform that doesn't reveal its actual limit.</summary>
+    internal bool IsStopTimeoutAssumed { get; set; }
+
     /// <summary>
     /// Gets or sets the status that the <c>swim</c> health check reports when it fails. The default, <see langword="null"/>, uses the
     /// failure status of the check's registration, which is <see cref="HealthStatus.Unhealthy"/>.

@@ -1,5 +1,6 @@
 using System.Text;
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Node.Disk;
 
 namespace Swim.Cli.Quarantine;
@@ -8,7 +9,7 @@ namespace Swim.Cli.Quarantine;
 /// <param name="directory">A directory that is empty or doesn't exist yet.</param>
 internal sealed class QuarantineExport(string directory)
 {
-    /// <summary>The name of the script for a document that doesn't compile to exactly the stored definition.</summary>
+    /// <summary>The name of the script that must be reviewed before it is run.</summary>
     public const string UnverifiedScript = "unverified.sh";
 
     public int Count { get; private set; }
@@ -26,7 +27,9 @@ internal sealed class QuarantineExport(string directory)
         var script = schedule is null
             ? ResubmitScript.OfWorkflow(cells.Id, submission)
             : ResubmitScript.OfSchedule(submission.Namespace, schedule, cells.IsPaused);
-        if (!isExact) UnverifiedCount++;
+        // Resubmitting such a job would cancel a newer job with the same key.
+        var needsReview = !isExact || submission.Terms?.Policy == KeyPolicy.Replace;
+        if (needsReview) UnverifiedCount++;
         try
         {
             // Scripts from an earlier export would be run together with the new ones.
@@ -35,7 +38,7 @@ internal sealed class QuarantineExport(string directory)
             var folder = Directory.CreateDirectory(Path.Combine(directory, FormattableString.Invariant($"{++Count:D8}-{cells.Id}")));
             Write(folder, ResubmitScript.DocumentFile, Encoding.UTF8.GetBytes(document));
             if (!input.IsEmpty) Write(folder, ResubmitScript.InputFile, input.Span);
-            return Write(folder, isExact ? "submit.sh" : UnverifiedScript, Encoding.UTF8.GetBytes(script));
+            return Write(folder, needsReview ? UnverifiedScript : "submit.sh", Encoding.UTF8.GetBytes(script));
         }
         catch (Exception failure) when (FileFault.Covers(failure))
         {

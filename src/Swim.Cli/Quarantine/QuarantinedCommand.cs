@@ -42,7 +42,7 @@ internal sealed class QuarantinedCommand(CommandRunner runner, Terminal terminal
         else WriteTable(items, export);
         foreach (var fault in faults) Warn($"The list may be incomplete. {fault.File}: {fault.Message}");
         if (export is { UnverifiedCount: > 0 })
-            Warn($"Some documents could not be reproduced exactly. Review the folders that contain {QuarantineExport.UnverifiedScript}.");
+            Warn($"Some scripts may differ from the original, or replace a newer job. Review each {QuarantineExport.UnverifiedScript}.");
         return faults.Count > 0 || export?.UnverifiedCount > 0 ? ExitCode.Failed : ExitCode.Ok;
     }
 

@@ -251,11 +251,13 @@ internal sealed class AttemptRunner(
         }
         catch (IOException) when (json.IsFull)
         {
+            lease?.Release();
             var message = $"The result has more than {OutputBytesMax} bytes: store it elsewhere and return a reference.";
             throw Permanent("RESULT_TOO_LARGE", message);
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
+            lease?.Release();
             // The body of an iterator or a query is a part of the handler, though it runs only now.
             if (trail.OfSequence(fault) is { } own) ExceptionDispatchInfo.Throw(own);
             // Getters may throw anything. The handler has had its effect, so it must not run again.

@@ -12,11 +12,15 @@ internal sealed class PlatformShutdown(IConfiguration? configuration = null) : I
     // One second each for the web server to stop, for cancelled handlers to return, and for the node to notify its peers.
     private static readonly TimeSpan Reserve = TimeSpan.FromSeconds(3);
 
+    // This includes App Service on Windows.
+    private bool IsIis => IsSet("APP_POOL_ID") || IsSet("ASPNETCORE_IIS_PHYSICAL_PATH");
+
     public static TimeSpan LongestDrainWithin(TimeSpan limit) => limit > Reserve ? limit - Reserve : TimeSpan.Zero;
 
     public void PostConfigure(string? name, SwimWorkerOptions options)
     {
         var hasDefaultDrain = options.DrainTimeout == SwimWorkerOptions.DefaultDrainTimeout;
+        options.IsStopTimeoutAssumed = options.PlatformStopTimeout is null && IsIis;
         options.PlatformStopTimeout ??= Detect(hasDefaultDrain);
         if (hasDefaultDrain && options.PlatformStopTimeout is { } limit && LongestDrainWithin(limit) < options.DrainTimeout)
             options.DrainTimeout = LongestDrainWithin(limit);
@@ -24,8 +28,8 @@ internal sealed class PlatformShutdown(IConfiguration? configuration = null) : I
 
     private TimeSpan? Detect(bool hasDefaultDrain)
     {
-        // This includes App Service on Windows. IIS doesn't reveal its limit, and whoever changed the drain has probably changed that too.
-        if (IsSet("APP_POOL_ID") || IsSet("ASPNETCORE_IIS_PHYSICAL_PATH")) return hasDefaultDrain ? TimeSpan.FromSeconds(IisSeconds) : null;
+        // IIS doesn't reveal its limit, and whoever changed the drain has probably changed that too.
+        if (IsIis) return hasDefaultDrain ? TimeSpan.FromSeconds(IisSeconds) : null;
         if (!IsSet("WEBSITE_INSTANCE_ID")) return null;
         return int.TryParse(configuration?["WEBSITES_CONTAINER_STOP_TIME_LIMIT"], CultureInfo.InvariantCulture, out var seconds)
             ? TimeSpan.FromSeconds(Math.Clamp(seconds, 1, AppServiceSecondsMax))

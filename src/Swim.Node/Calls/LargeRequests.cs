@@ -19,6 +19,9 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
     // A request is in memory as bytes, as text, and as what is read from that text.
     private const int Copies = 6;
 
+    // A growing buffer and its successor, which is twice as large.
+    private const int CopiesWhileArriving = 3;
+
     private readonly Lock _gate = new();
     private long _rejections;
     private long _aborted;
@@ -32,6 +35,9 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
     /// <summary>True for an application's endpoints, which reject a request only if the others could already fill the heap.</summary>
     public bool IsInApplication { get; init; }
 
+    /// <summary>Once the other uploads hold this many bytes, a slow upload is in their way.</summary>
+    public long CrowdedUploadBytes => IsInApplication ? heapBytes / Copies : Uploads.Limit;
+
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     public Func<TransferLog?>? Log { get; init; }
@@ -42,10 +48,10 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
     /// <summary>Counts the bytes of a request that have arrived, or throws if there is no room for them.</summary>
     public void Grow(BufferQuota.Reservation upload, long bytes)
     {
-        if (bytes > heapBytes / Copies) throw TooLarge();
+        if (!IsInApplication && bytes > heapBytes / Copies) throw TooLarge();
         lock (_gate)
         {
-            var fits = upload.BytesOfOthers < (IsInApplication ? heapBytes / Copies : Uploads.Limit);
+            var fits = upload.BytesOfOthers < (IsInApplication ? heapBytes / CopiesWhileArriving : Uploads.Limit);
             upload.Resize(!fits ? 0 : IsInApplication ? bytes : shares.WeightOf(bytes));
             if (fits) return;
         }

@@ -131,7 +131,7 @@ internal sealed class Transfer(LargeRequests all, HttpContext http) : IDisposabl
         // Lists and dashboard pages take no lease, so only aborting limits them.
         if (unreadOfOthers >= 2 * all.Unread.Limit) return RoomDemand.Urgent;
         var isNeeded = unreadOfOthers >= all.Unread.Limit || Answer.BlocksOthers
-            || (Bytes > 0 && (_seenRejections != before || _upload!.BytesOfOthers >= all.Uploads.Limit));
+            || (Bytes > 0 && (_seenRejections != before || _upload!.BytesOfOthers >= all.CrowdedUploadBytes));
         return isNeeded ? RoomDemand.Needed : RoomDemand.None;
     }
 }

@@ -8,8 +8,12 @@ namespace Swim.Node.Disk;
 /// </summary>
 internal sealed class DirectoryFence(string directory)
 {
+    public const string OwnerFile = "owner";
+
     private const int IdBytes = 8;
 
+    private readonly byte[] _token = Guid.NewGuid().ToByteArray();
+    private volatile bool _hasWrittenToken;
     private volatile Claim? _claim;
     private volatile bool _isTakenOver;
 
@@ -27,6 +31,20 @@ internal sealed class DirectoryFence(string directory)
         _claim = new Claim(Path.Combine(directory, file), identity);
     }
 
+    /// <summary>Processes that start together choose the same epoch. Of those, the last one to call this method wins.</summary>
+    public void WriteToken(IDisk disk)
+    {
+        try
+        {
+            AtomicFile.Write(disk, OwnerFile, _token, keepsRoom: true);
+            _hasWrittenToken = true;
+        }
+        catch (DiskFullException)
+        {
+            // A node must be able to start on a full disk. The epoch still fences it.
+        }
+    }
+
     public void ThrowIfTakenOver()
     {
         if (ChecksEveryWrite ? IsTakenOver() : _isTakenOver) throw new DiskException(Message);
@@ -35,6 +53,8 @@ internal sealed class DirectoryFence(string directory)
     /// <summary>Rereads the identity file. Once true, the result stays true.</summary>
     public bool IsTakenOver()
     {
+        Span<byte> token = stackalloc byte[_token.Length];
+        if (_hasWrittenToken && TryRead(Path.Combine(directory, OwnerFile), token) && !token.SequenceEqual(_token)) _isTakenOver = true;
         if (_isTakenOver || _claim is not { } claim) return _isTakenOver;
         Span<byte> stored = stackalloc byte[claim.Identity.Length];
         if (!TryRead(claim.Path, stored)) return false;

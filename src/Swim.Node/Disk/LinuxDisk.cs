@@ -29,7 +29,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
 
     internal PendingIo Pending { get; } = new();
 
-    internal DirectoryFence Fence { get; }
+    internal DirectoryFence Fence { get; set; }
 
     private LinuxDisk(string path, IDisposable @lock) => (_path, _lock, Fence) = (path, @lock, new DirectoryFence(path));
 

@@ -108,7 +108,7 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         _log.Restarting(++_failedRestarts, FailedRestartsMax);
         try
         {
-            await NodeHost.StartAsync(_options, loggers, stopping, node => Adopt(node, stopping)).ConfigureAwait(false);
+            await NodeHost.StartAsync(_options, loggers, stopping, node => Adopt(node, stopping), failed.Disk.Fence).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

@@ -13,6 +13,8 @@ internal static class ShutdownTimes
     public static TimeSpan Limit(HostOptions host, SwimWorkerOptions worker)
     {
         var own = host.ShutdownTimeout == Timeout.InfiniteTimeSpan ? PodOptions.TimeMax : host.ShutdownTimeout;
+        // Whoever raised the host's timeout has probably raised the platform's too.
+        if (worker.IsStopTimeoutAssumed && own > new HostOptions().ShutdownTimeout) return own;
         return worker.PlatformStopTimeout is { } platform && platform < own ? platform : own;
     }
 

@@ -45,8 +45,19 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     public override Task<Schedule> ResumeSchedule(ScheduleRequest request, ServerCallContext context) =>
         ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Resume, context), context);
 
-    public override Task<Schedule> DeleteSchedule(ScheduleRequest request, ServerCallContext context) =>
-        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Delete, context), context);
+    public override async Task<Schedule> DeleteSchedule(ScheduleRequest request, ServerCallContext context)
+    {
+        var command = CommandOf(request.Namespace, request.Name, ScheduleAction.Delete, context);
+        try
+        {
+            return await ShowAsync(command, context).ConfigureAwait(false);
+        }
+        catch (RpcException refusal) when (node.ForgetsDeletedSchedules && ApiErrors.CodeOf(refusal) == "SCHEDULE_NOT_FOUND")
+        {
+            // Deleting a schedule twice succeeds, however long ago the first time was.
+            return new Schedule { Name = command.Name, Warnings = { "No schedule has this name, so nothing was deleted." } };
+        }
+    }
 
     public override async Task<ListSchedulesResponse> ListSchedules(ListSchedulesRequest request, ServerCallContext context)
     {

@@ -18,7 +18,7 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
 
     /// <summary>The files of a data directory that are not the log's.</summary>
     public static IReadOnlyCollection<string> Files { get; } =
-        [IdentityFile, KnownFile, Stalls.Incidents.FileName, "lock", "address", .. new SecurityFiles("").Names];
+        [IdentityFile, KnownFile, Stalls.Incidents.FileName, DirectoryFence.OwnerFile, "lock", "address", .. new SecurityFiles("").Names];
 
     /// <summary>True for the name of a file that <see cref="Open"/> writes.</summary>
     public static bool IsItsFile(string name) => name == IdentityFile || name == AtomicFile.TemporaryOf(IdentityFile);

@@ -222,6 +222,9 @@ internal sealed class StateLoop : IDisposable
     /// <summary>The cluster uses a higher level of the workflow language.</summary>
     public event Action<int>? LevelRaised;
 
+    /// <summary>The language level that the cluster uses.</summary>
+    public int Level { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Told what this loop finds out about members and clocks.</summary>
     public event Action<Notice>? AboutMembers;
 
@@ -553,6 +556,7 @@ internal sealed class StateLoop : IDisposable
                 Removed?.Invoke(changed.Removals);
                 break;
             case LevelRaised raised:
+                Level = raised.Level;
                 LevelRaised?.Invoke(raised.Level);
                 break;
             case AsideCovered:

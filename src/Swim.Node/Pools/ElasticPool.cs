@@ -38,10 +38,14 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
     private string IdOf(int number) => $"{_prefix}-{number}";
 
     // The tokens and keys of whoever started the node are not for its workers.
-    private static bool IsInherited(string variable) =>
-        variable.ToUpperInvariant() is not ("SWIM_JOIN" or "SWIM__NODE__JOIN" or "SWIM_TOKEN" or "SWIM_TOKEN_FILE")
-        && !$"{variable}__".StartsWith("SWIM__NODE__KEYS__", StringComparison.OrdinalIgnoreCase)
-        && !variable.Equals("SWIM_KEYS", StringComparison.OrdinalIgnoreCase);
+    private static bool IsInherited(string variable)
+    {
+        // The host's configuration accepts all of these spellings.
+        var name = variable.ToUpperInvariant().Replace(":", "__", StringComparison.Ordinal);
+        if (name.Split('_', 2) is ["DOTNET" or "ASPNETCORE", var unprefixed]) name = unprefixed;
+        return name is not ("SWIM_JOIN" or "SWIM__NODE__JOIN" or "SWIM_TOKEN" or "SWIM_TOKEN_FILE" or "SWIM_KEYS")
+            && !$"{name}__".StartsWith("SWIM__NODE__KEYS__", StringComparison.Ordinal);
+    }
 
     private async Task TickAsync(CancellationToken stopping)
     {

@@ -24,6 +24,9 @@ internal interface IApiNode
     /// <summary>False until it has joined its cluster.</summary>
     bool HasJoined { get; }
 
+    /// <summary>True once the cluster uses the language level at which deleted schedules leave no trace.</summary>
+    bool ForgetsDeletedSchedules => false;
+
     /// <summary>Milliseconds since 1970.</summary>
     long NowMs { get; }
 

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
@@ -80,6 +81,8 @@ internal sealed record NodeParts(
     public int BatchConcurrency => int.MaxValue;
 
     public bool HasJoined => Membership.IsReady;
+
+    public bool ForgetsDeletedSchedules => State.Level >= LanguageLevel.OfJobControl;
 
     public long NowMs => HostClock.Now.WallMs;
 

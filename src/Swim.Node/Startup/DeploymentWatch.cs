@@ -17,13 +17,16 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
     private readonly string _path = Path.GetFullPath(options.DataDirectory);
     private volatile bool _isSwapped;
 
-    public bool IsDirectoryMissing => FileSystems.StaysMissing([.. Identity.Files.Select(disk.PathOf)]);
+    private bool IsDirectoryMissing => FileSystems.StaysMissing([.. Identity.Files.Select(disk.PathOf)]);
 
     /// <summary>What has happened and what to do, once the data is gone or another process has taken it over; null until then.</summary>
     public string? FindLoss() => _isSwapped || disk.HasLostFile || IsDirectoryMissing
         ? $"The data directory {_path}, or a file in it, was deleted or moved while the node ran. The node accepts nothing more. "
             + "Keep the directory away from deployments and clean-ups, and start again."
         : disk.Fence.IsTakenOver() ? disk.Fence.Message : null;
+
+    /// <summary>Like <see cref="FindLoss"/>, for a node that has closed its files and released its lock.</summary>
+    public string? FindLossAfterStop() => IsDirectoryMissing || disk.Fence.IsTakenOver() ? FindLoss() : null;
 
     public void OnFounded() => log.Founded(_path);
 
@@ -38,9 +41,7 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
     /// <summary>Runs until the node stops. Each sync notices a loss at once, but an idle node makes none.</summary>
     public Task RunAsync(MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
     {
-        // A shared file system may forget a lock when it reconnects.
-        var trustsLock = !FileSystems.IsShared(FileSystems.KindOf(_path)) && !disk.IsLockFree();
-        disk.Fence.ChecksEveryWrite = !trustsLock;
+        var trustsLock = !disk.Fence.ChecksEveryWrite;
         return Task.Factory.StartNew(
             () => Run(trustsLock, membership, onFatal, stopping),
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

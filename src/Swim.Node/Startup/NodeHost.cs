@@ -163,14 +163,15 @@ public sealed class NodeHost : IAsyncDisposable
 
     /// <summary>The same for a node that writes to the log of its application. It does not wait for the directory.</summary>
     internal static async Task<NodeHost> StartAsync(
-        NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation, Action<NodeHost>? onStarted = null)
+        NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation, Action<NodeHost>? onStarted = null,
+        DirectoryFence? fence = null)
     {
         var faults = options.Validate().ToList();
         if (faults.Count > 0) throw new ArgumentException(string.Join('\n', faults), nameof(options));
         var host = new NodeHost(await Enrolment.CompleteAsync(options, cancellation).ConfigureAwait(false), loggers);
         try
         {
-            await host.StartAsync(cancellation).ConfigureAwait(false);
+            await host.StartAsync(fence, cancellation).ConfigureAwait(false);
             onStarted?.Invoke(host);
         }
         catch
@@ -227,10 +228,10 @@ public sealed class NodeHost : IAsyncDisposable
         _state?.ReleaseState();
     }
 
-    /// <summary>Sets <see cref="HasFailedForGood"/> if the data directory is gone.</summary>
+    /// <summary>Sets <see cref="HasFailedForGood"/> if the data directory is gone, or another process has opened it.</summary>
     internal void CheckDirectory()
     {
-        if (_deployment.IsDirectoryMissing && _deployment.FindLoss() is { } loss) OnFatal(new DiskException(loss));
+        if (_deployment.FindLossAfterStop() is { } loss) OnFatal(new DiskException(loss));
     }
 
     // Any part may be missing after a failed start. The directory is released after the ports, which its next owner opens at once.
@@ -253,18 +254,30 @@ public sealed class NodeHost : IAsyncDisposable
         .Await("Closing the web server", () => _web?.DisposeAsync().AsTask())
         .Close("the metrics", _page)).RunAsync();
 
-    private async Task StartAsync(CancellationToken cancellation)
+    // A restarted node inherits its predecessor's fence, so that it can't take the directory back from a newer process.
+    private void OpenDirectory(DirectoryFence? fence)
+    {
+        var path = Path.GetFullPath(_options.DataDirectory);
+        _disk = LinuxDisk.OpenDirectory(path);
+        _disk.OnSynced = _metrics.Log.Synced;
+        _disk.ChecksFiles = true;
+        if (_options.NoPorts) PortlessNode.CheckIsAlone(_options, _disk);
+        RestoreMarks.Check(_disk, _options.Cluster);
+
+        if (fence is not null) _disk.Fence = fence;
+        // A shared file system may forget a lock when it reconnects.
+        _disk.Fence.ChecksEveryWrite = FileSystems.IsShared(FileSystems.KindOf(path)) || _disk.IsLockFree();
+        if (_disk.Fence.ChecksEveryWrite) _disk.Fence.WriteToken(_disk);
+    }
+
+    private async Task StartAsync(DirectoryFence? fence, CancellationToken cancellation)
     {
         // A node that is alone in its application is called without a socket.
         var expectsCalls = _loggers is null || _options.Seeds.Count > 0 || _options.Discovery is not null;
         _ = expectsCalls ? WarmUp.OfClusterAsync() : WarmUp.OfOneNodeAsync();
         _web = BuildWeb();
         MeasureFromHere();
-        _disk = LinuxDisk.OpenDirectory(Path.GetFullPath(_options.DataDirectory));
-        _disk.OnSynced = _metrics.Log.Synced;
-        _disk.ChecksFiles = true;
-        if (_options.NoPorts) PortlessNode.CheckIsAlone(_options, _disk);
-        RestoreMarks.Check(_disk, _options.Cluster);
+        OpenDirectory(fence);
         var identity = Identity.Open(_disk);
         Id = identity.Id;
         _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);

@@ -47,6 +47,8 @@ public sealed class HostSettingsTests
 
         Assert.Equal(drainSeconds, worker.DrainTimeout.TotalSeconds);
         Assert.Equal(limitSeconds, ShutdownTimes.Limit(new HostOptions(), worker).TotalSeconds);
+        if (settings.EndsWith("APP_POOL_ID=shop", StringComparison.Ordinal))
+            Assert.Equal(120, ShutdownTimes.Limit(new() { ShutdownTimeout = TimeSpan.FromMinutes(2) }, worker).TotalSeconds);
     }
 
     [Theory]

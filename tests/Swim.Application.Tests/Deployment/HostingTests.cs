@@ -52,6 +52,34 @@ public sealed class HostingTests
     }
 
     [Fact]
+    public async Task Of_two_processes_that_chose_the_same_epoch_only_the_later_one_writes()
+    {
+        await using var all = new Instances();
+        using var disk = LinuxDisk.OpenDirectory(all.PathOf("a"));
+        var later = new DirectoryFence(all.PathOf("a"));
+        disk.Fence.WriteToken(disk);
+        Assert.False(disk.Fence.IsTakenOver());
+
+        later.WriteToken(disk);
+
+        Assert.Equal((true, false), (disk.Fence.IsTakenOver(), later.IsTakenOver()));
+    }
+
+    [Fact]
+    public async Task Deleting_an_unknown_schedule_succeeds_once_deleted_ones_are_forgotten()
+    {
+        await using var all = new Instances();
+        var app = await all.StartAsync("a");
+        var request = new V1.ScheduleRequest { Name = "nightly" };
+        Assert.Equal("SCHEDULE_NOT_FOUND", (await Assert.ThrowsAsync<SwimException>(() => app.Client.DeleteScheduleAsync(request))).Code);
+
+        await app.Node.Parts.AskAsync(new Core.Contract.RaiseLevelCommand(Core.Workflows.LanguageLevel.Spoken), default);
+        await Instance.UntilAsync("the level is raised", () => app.Node.Parts.ForgetsDeletedSchedules);
+
+        Assert.Contains("nothing was deleted", Assert.Single((await app.Client.DeleteScheduleAsync(request)).Warnings));
+    }
+
+    [Fact]
     public async Task An_unusable_directory_names_the_setting()
     {
         await using var all = new Instances();

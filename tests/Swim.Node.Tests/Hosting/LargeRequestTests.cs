@@ -145,6 +145,20 @@ public sealed class LargeRequestTests
         Assert.Equal("NOT_ENOUGH_MEMORY", ApiErrors.CodeOf(Assert.Throws<RpcException>(() => second.OnArrived(101 * Mib))));
     }
 
+    [Fact]
+    public void An_application_rejects_a_request_only_while_others_could_fill_its_heap()
+    {
+        var all = new LargeRequests(new MemoryShares(96 * Mib), heapBytes: 96 * Mib) { IsInApplication = true };
+        using var first = new Transfer(all, new DefaultHttpContext());
+        using var second = new Transfer(all, new DefaultHttpContext());
+        first.OnArrived(31 * Mib);
+        second.OnArrived(Mib);
+
+        first.OnArrived(32 * Mib);
+
+        Assert.Equal("BUSY", ApiErrors.CodeOf(Assert.Throws<RpcException>(() => second.OnArrived(2 * Mib))));
+    }
+
     private static async Task<TcpClient> BeginRequestAsync(Uri node, int bytes)
     {
         var client = new TcpClient();

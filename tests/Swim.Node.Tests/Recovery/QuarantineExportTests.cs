@@ -82,7 +82,7 @@ public sealed class QuarantineExportTests : IDisposable
         var result = await CommandResult.OfSwimAsync("log", "quarantined", Data, "--export", _files["export"]);
 
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("could not be reproduced exactly", result.Error);
+        Assert.Contains("may differ from the original", result.Error);
         Assert.EndsWith("unverified.sh", Assert.Single(Directory.GetFiles(_files["export"], "*.sh", SearchOption.AllDirectories)));
     }
 
