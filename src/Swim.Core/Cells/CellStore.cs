@@ -456,6 +456,12 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
             if (bucket.Take(id) is { } cells) bucket.Forgotten.SetAside(cells.All);
         }
 
+        // A replay brings back old schedule versions, which would keep their writers from being retired again.
+        foreach (var (writer, _) in forgetting.Retired)
+        {
+            foreach (var cells in bucket.Workflows) FreeOldVersions(cells, writer);
+        }
+
         bucket.Retire(forgetting.Retired);
         _unsaved.Add(forgetting.Bucket);
     }
@@ -518,11 +524,12 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     }
 
     // This isn't logged, so a restart needs the memory again until the next checkpoint.
-    private void FreeOldVersions(WorkflowCells cells)
+    private void FreeOldVersions(WorkflowCells cells, ulong? writer = null)
     {
         if (ScheduleVersions.CurrentOf(cells) is not { } version) return;
         foreach (var chunk in cells.OfKind(CellKind.Chunk).Where(chunk => ScheduleVersions.IsObsolete(chunk, version)).ToList())
         {
+            if (writer is not null && chunk.Dot.Writer != writer) continue;
             cells.Home!.Remove(cells, chunk);
             History.FreedBytes += HeldMemory.Of(chunk);
             _unsaved.Add(cells.Bucket);
