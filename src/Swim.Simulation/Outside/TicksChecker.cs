@@ -26,6 +26,8 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     private readonly List<(long Ms, HandlerCall Call)> _ticks = [];
     private readonly Dictionary<long, WorkflowId> _runs = [];
     private readonly List<(long FromMs, long ToMs, long WallMs)> _advances = [];
+    private readonly HashSet<long> _dueByOwnersClock = [];
+    private long _latestOwnerMs;
     private long _savedWallMs;
     private int _read;
 
@@ -55,7 +57,8 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     {
         if (SavedMs is not { } saved || FirstOnTime(cluster) is not { } last) return "no tick after the heal was on time";
         var skewMs = Math.Min(transcript.Skew.TotalMilliseconds, cluster.Evidence.ClockErrorMsOf(ScheduleId) + UsualSkewMs);
-        if (Ticks().FirstOrDefault(run => run.Call.TrueMs < run.Ms - skewMs).Call is { } early) return $"{early.Effect} ran at {early.At}";
+        if (Ticks().Find(run => run.Call.TrueMs < run.Ms - skewMs && !_dueByOwnersClock.Contains(run.Ms)).Call is { } early)
+            return $"{early.Effect} ran at {early.At}";
         var ran = Ticks().Select(static run => run.Ms).ToHashSet();
         for (var tick = last; tick > Math.Max(saved, _savedWallMs); tick -= PeriodMs)
         {
@@ -69,7 +72,7 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell).Key is var key && key.Split('/') is [_, Schedule, _])
-            _runs[Timetables.TickOf(key)!.Value] = cell.Key.Workflow;
+            OnSubmitted(Timetables.TickOf(key)!.Value, cell.Key.Workflow);
         if (cell.Key.Workflow != ScheduleId) return;
         if (cell.Key.Kind == CellKind.Schedule && CellPayloads.Read(cell, StoredSchedule.Read) is not null)
             _savedWallMs = Math.Max(_savedWallMs, now.WallMs);
@@ -78,6 +81,15 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
         _advances.Add((before is null ? 0 : TickOf(before), TickOf(cell), now.WallMs));
 
         static long TickOf(Cell progress) => CellPayloads.Read(progress, ScheduleProgress.Read).TickMs;
+    }
+
+    // An owner whose clock is ahead can submit ticks, and have its clock corrected before it writes anything to the schedule.
+    private void OnSubmitted(long tick, WorkflowId run)
+    {
+        _runs[tick] = run;
+        var owners = simulator.UpNodes.Where(static node => Owners.Cells(node, ScheduleId) is not null);
+        _latestOwnerMs = owners.Select(static node => node.Replica!.Internals().Call.Now.WallMs).Append(_latestOwnerMs).Max();
+        if (tick <= _latestOwnerMs && _latestOwnerMs - tick <= WindowMs) _dueByOwnersClock.Add(tick);
     }
 
     // A node may pass over a tick only if its own clock showed the tick to be outside the window.
