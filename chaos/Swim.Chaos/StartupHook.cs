@@ -13,8 +13,16 @@ internal static class StartupHook
     public static void Initialize()
     {
         if (!OperatingSystem.IsLinux()) return;
+        AppDomain.CurrentDomain.UnhandledException += static (_, _) => ReportCrash();
         Registrations.Add(PosixSignalRegistration.Create(User1, static signal => Start(signal, ExhaustHeap)));
         Registrations.Add(PosixSignalRegistration.Create(User2, static signal => Start(signal, BlockThreadPool)));
+    }
+
+    // The runtime only prints "Out of memory." The stack is still intact here, and the heap has room again after a moment.
+    private static void ReportCrash()
+    {
+        Thread.Sleep(TimeSpan.FromSeconds(2));
+        Console.WriteLine($"chaos: crash on {Thread.CurrentThread.Name}: {Environment.StackTrace.ReplaceLineEndings("")}");
     }
 
     private static void Start(PosixSignalContext signal, ThreadStart fault)
@@ -36,10 +44,11 @@ internal static class StartupHook
         }
     }
 
+    // Small rows would leave no room even for the runtime's own threads, which then abort an application that has no node at all.
     private static void ReadTooMuch()
     {
         var rows = new LinkedList<byte[]>();
-        while (rows.Count < 1_000_000) rows.AddLast(new byte[1_000]);
+        while (rows.Count < 10_000) rows.AddLast(new byte[500_000]);
     }
 
     private static void BlockThreadPool()

@@ -33,7 +33,18 @@ internal sealed class AttemptLogs : ILoggerProvider, ILogger
 
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel < LogLevel.None && Current.Value is not null;
+    public bool IsEnabled(LogLevel logLevel)
+    {
+        try
+        {
+            return logLevel < LogLevel.None && Current.Value is not null;
+        }
+        catch (OutOfMemoryException)
+        {
+            // A thread's first read can allocate, and the caller may be a framework thread that is logging this very condition.
+            return false;
+        }
+    }
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {

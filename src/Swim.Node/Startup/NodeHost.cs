@@ -445,6 +445,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         var builder = WebHosting.Create();
         NodeLogging.Configure(builder.Logging, _options);
+        if (_loggers is not null) builder.Services.AddSingleton<LoggerFactory>().AddSingleton<ILoggerFactory, GuardedLoggerFactory>();
         GrpcSetup.Add(builder.Services);
         builder.Services.AddSingleton(_ => _parts.Task.Result).AddSingleton<IApiNode>(_ => _parts.Task.Result);
         builder.Services.AddSingleton(new Readiness(_parts.Task, _grpcPlaces));
