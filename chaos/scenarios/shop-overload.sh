@@ -40,6 +40,7 @@ exhaust_heap() {
   for ((count = 0; count < 3; count++)); do
     kill -USR1 "${JOB_PID[$1]}"
     sleep 5
+    require_running_shops
   done
 }
 
@@ -74,7 +75,11 @@ shop_events() { cat "$WORK"/[abc].err | grep -c "$1" || true; }
 
 require_running_shops() {
   local shop
-  for shop in "${CROWDED_SHOPS[@]}"; do kill -0 "${JOB_PID[$shop]}" || { say "$shop has exited"; return 1; }; done
+  for shop in "${CROWDED_SHOPS[@]}"; do
+    if kill -0 "${JOB_PID[$shop]}"; then continue; fi
+    say "$shop has exited: $(tail -n 60 "$WORK/$shop.err")"
+    return 1
+  done
 }
 
 has_flood_job_succeeded() { [[ "$(ask_node a "v1/workflows/$1")" == *WORKFLOW_STATE_SUCCEEDED* ]]; }

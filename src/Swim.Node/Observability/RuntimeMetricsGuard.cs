@@ -35,7 +35,8 @@ internal static class RuntimeMetricsGuard
 
     private static void Count(EventHandler<FirstChanceExceptionEventArgs> counter, object? sender, FirstChanceExceptionEventArgs? thrown)
     {
-        if (thrown is null) return;
+        // Counting allocates, and each allocation that fails would raise the event again, until the stack overflows.
+        if (thrown?.Exception is null or OutOfMemoryException) return;
         try
         {
             counter(sender, thrown);

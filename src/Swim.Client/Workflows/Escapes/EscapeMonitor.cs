@@ -16,7 +16,7 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     private bool _hasReportedTimer;
     private bool _isHolding;
 
-    static EscapeMonitor() => AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => Current?.OnThrown(thrown?.Exception);
+    static EscapeMonitor() => AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => OnFirstChance(thrown?.Exception);
 
     /// <summary>The monitor of the workflow code that this thread is running, or null.</summary>
     [field: ThreadStatic]
@@ -120,18 +120,24 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
         return !isRunning;
     }
 
-    // When the heap is full, the runtime raises the event without arguments. An exception that escapes from here would abort the process.
-    private void OnThrown(Exception? exception)
+    // When the heap is full, the runtime raises the event without arguments, and even a thread's first read of Current can fail.
+    // An exception that escapes from here aborts the process.
+    private static void OnFirstChance(Exception? exception)
     {
         if (exception is null or OutOfMemoryException) return;
-        run.Steps.OnThrown(exception);
         try
         {
-            Faults.OnThrown(exception, run.Steps.Draft.IsReplay);
+            Current?.OnThrown(exception);
         }
         catch (OutOfMemoryException)
         {
             // Only a warning about an unobserved fault is lost.
         }
+    }
+
+    private void OnThrown(Exception exception)
+    {
+        run.Steps.OnThrown(exception);
+        Faults.OnThrown(exception, run.Steps.Draft.IsReplay);
     }
 }
