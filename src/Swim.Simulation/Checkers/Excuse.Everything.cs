@@ -41,6 +41,9 @@ internal sealed partial record Excuse
     public static Excuse SkippedForCancelledJob { get; } = new(nameof(SkippedForCancelledJob), "docs/reference/guarantees.md",
         "A new job may be skipped because of an existing job that the other side has already run or cancelled.");
 
+    public static Excuse CancellationExpired { get; } = new(nameof(CancellationExpired), "docs/reference/guarantees.md",
+        "for the nodes' grace period (24 hours by default), or longer while a node is down.");
+
     public static Excuse LostDuringTrial { get; } = new(nameof(LostDuringTrial), "docs/reference/guarantees.md",
         "A healthy task can therefore fail with `POISONED` if another task, or anything else, ends its process during its trial.");
 }

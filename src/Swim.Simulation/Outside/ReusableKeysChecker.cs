@@ -56,7 +56,11 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
             skip => IsSkip(skip) && skip.Id > cancel.Id && calls.Exists(held => held.Owns(skip.Answer) && held.Id < job.Id))
         from end in ends[job.Job?.Place]
         where end.At > cancel.AnsweredAt + StopTime
-        select new Anomaly($"{end.Run} ran although the key was cancelled at {cancel.AnsweredAt}", end) { IsAboutTiming = true };
+        select new Anomaly($"{end.Run} ran although the key was cancelled at {cancel.AnsweredAt}", end)
+        {
+            IsAboutTiming = true,
+            Cancel = cancel,
+        };
 
     private static IEnumerable<Anomaly> FindOldArguments(List<KeyCall> calls, ILookup<ulong?, HandlerCall> ends) =>
         from older in calls
@@ -102,7 +106,14 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
 
     private bool IsExcused(Simulator cluster, Anomaly anomaly, List<KeyCall> calls) => anomaly.Executions.Any(execution =>
         (HadTwoCoordinators(RunOf(execution), execution.At, calls) && cluster.Excuses.Use(Excuse.EachSideRunsKey, execution.Run))
+        || (anomaly.Cancel is { } cancel && ArrivedAfterGrace(cluster, RunOf(execution), cancel)
+            && cluster.Excuses.Use(Excuse.CancellationExpired, execution.Run))
         || (anomaly.IsAboutTiming && WasOutOfReach(execution) && cluster.Excuses.Use(Excuse.RanAgainAtTakeover, execution.Run)));
+
+    // A clock that jumps forward can end the grace period while a client is still retrying.
+    private bool ArrivedAfterGrace(Simulator cluster, WorkflowId job, KeyCall cancel) =>
+        evidence.Writes.Of(job).FirstOrDefault(static write => write.WasDurable) is { } stored
+        && stored.Cell.Timestamp.PhysicalMs - (cancel.Id.UnixUs / 1_000) >= cluster.World.Forgetting.Grace.TotalMilliseconds;
 
     // A decision about the job and another one about its key were made without knowing of each other.
     private bool HadTwoCoordinators(WorkflowId job, TimeSpan until, List<KeyCall> calls)
@@ -148,5 +159,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
     {
         /// <summary>True if an attempt that outlives its claim can explain it.</summary>
         public bool IsAboutTiming { get; init; }
+
+        /// <summary>The cancellation that should have prevented it, if any.</summary>
+        public KeyCall? Cancel { get; init; }
     }
 }
