@@ -44,7 +44,7 @@ internal static class StartupHook
         }
     }
 
-    // Small rows would leave no room even for the runtime's own threads, which then abort an application that has no node at all.
+    // With small rows, the runtime's own threads abort the process far more often, and sometimes without a stack trace.
     private static void ReadTooMuch()
     {
         var rows = new LinkedList<byte[]>();
