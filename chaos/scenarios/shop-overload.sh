@@ -37,12 +37,12 @@ order_from_shop() {
 
 launch_crowded_shop() { launch_shop "$1" production DOTNET_GCHeapHardLimit=10000000 DOTNET_STARTUP_HOOKS="$CHAOS"; }
 
-# A full heap can abort any ASP.NET Core application, for example while its web server logs the error. That is accepted only with a stack
-# trace that has no frame of Swim.
+# A full heap can abort any ASP.NET Core application while its own web server logs the error. Any other abort fails the scenario at its
+# end, because Swim can cause one without appearing in the stack trace.
 restart_aborted_shop() {
   local trace cause=unexplained
   trace="$(tail -n 200 "$WORK/$1.err" | sed -n '/^chaos: crash/,$p')"
-  if [[ $trace == *OutOfMemoryException* && $trace != *'at Swim.'* ]]; then cause=framework; fi
+  if [[ $trace == 'chaos: crash on Kestrel Timer'*OutOfMemoryException* && $trace != *'at Swim.'* ]]; then cause=framework; fi
   say "$1 has aborted ($cause): $(tail -n 60 "$WORK/$1.err")"
   echo "chaos: $cause abort" >>"$WORK/$1.err"
   launch_crowded_shop "$1"
@@ -53,6 +53,7 @@ exhaust_heap() {
   for ((count = 0; count < 3; count++)); do
     kill -USR1 "${JOB_PID[$1]}"
     sleep 5
+    until_holds "$1 is ready or has exited" is_ready_or_gone "$1"
     kill -0 "${JOB_PID[$1]}" 2>/dev/null || restart_aborted_shop "$1"
   done
 }
@@ -84,6 +85,7 @@ stall_clients() (
 )
 
 is_shop_ready() { [[ "$(ask_node "$1" readyz)" == ok ]]; }
+is_ready_or_gone() { is_shop_ready "$1" || ! kill -0 "${JOB_PID[$1]}" 2>/dev/null; }
 shop_events() { cat "$WORK"/[abc].err | grep -c "$1" || true; }
 
 require_running_shops() {
@@ -97,11 +99,29 @@ require_running_shops() {
 
 has_flood_job_succeeded() { [[ "$(ask_node a "v1/workflows/$1")" == *WORKFLOW_STATE_SUCCEEDED* ]]; }
 
+# Shipping enqueues a job. If full nodes reject that on every attempt, the checkout fails and refunds its order.
+count_rejected_checkouts() {
+  local id
+  for id in $(ask_node a 'v1/workflows?states=WORKFLOW_STATE_FAILED&page_size=1000' | grep -oP '"workflow_id": ?"\K\w+'); do
+    ask_node a "v1/workflows/$id"
+    echo
+  done | grep -c 'workflows:checkout.*give the node more memory' || true
+}
+
+is_all_settled() {
+  local orders shipped refunded
+  orders="$(sql 'SELECT count(*) FROM "Orders"')"
+  shipped="$(sql "SELECT count(*) FROM \"Orders\" WHERE \"State\" = 'shipped'")"
+  refunded="$(acts production '*.refund')"
+  ((shipped + refunded == orders && refunded == $(count_rejected_checkouts) && $(sql 'SELECT count(*) FROM "SwimOutbox"') == 0 &&
+    $(acts production '*.mail') >= orders && $(acts production '*.demand') >= orders))
+}
+
 check_crowded_shop() {
   local id orders
   grep -hE '^[0-9a-f]{32}$' "$WORK"/flood-* >"$WORK/acknowledged"
   while read -r id; do until_holds "job $id has succeeded" has_flood_job_succeeded "$id"; done <"$WORK/acknowledged"
-  until_holds "all orders are shipped, and the outbox is empty" is_all_shipped
+  until_holds "all orders are settled, and the outbox is empty" is_all_settled
   require_running_shops
   orders="$(sql 'SELECT count(*) FROM "Orders"')"
   prove orders "$orders" "$(awk '$(NF - 1) == 200' "$WORK"/requests-* | wc -l)"

@@ -9,13 +9,16 @@ namespace Swim.Cli;
 /// <summary>Finds out that somebody named a node's HTTP port where its gRPC port belongs: nothing is said there that a gRPC client could read.</summary>
 internal static class HttpPort
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    // A busy node can take several seconds to answer its first HTTP request.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
     /// <summary>A sentence with the right address where one of <paramref name="servers"/> is such a port; else null.</summary>
     public static async Task<string?> FindAsync(IReadOnlyList<ServerAddress> servers)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectTimeout = ConnectTimeout }) { Timeout = Patience };
         var nodes = await Task.WhenAll(servers.Select(server => SelfAsync(http, server))).ConfigureAwait(false);
         var found = Array.FindIndex(nodes, static node => node is not null);
         return found < 0 ? null : $"{servers[found]} is the HTTP port of {nodes[found]!.Name}. Use its gRPC port: {servers[found] with { Port = nodes[found]!.GrpcPort }}.";

@@ -84,7 +84,9 @@ public sealed partial class SwimClient
     /// <param name="request">The name and namespace of the schedule.</param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>A schedule that contains only the name.</returns>
-    /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
+    /// <exception cref="SwimException">
+    /// The cluster is unavailable, or the schedule has never existed. At language level 5, an unknown name only results in a warning.
+    /// </exception>
     public Task<Schedule> DeleteScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
         _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).DeleteScheduleAsync(request, call), TimeSpan.Zero, cancel);
 

@@ -4,6 +4,7 @@ using Swim.Cli.Commands;
 using Swim.Cli.Output;
 using Swim.Client;
 using Swim.Client.Jobs;
+using Swim.Node.Grpc;
 using Swim.V1;
 
 namespace Swim.Cli.Schedules;
@@ -25,7 +26,7 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         Trigger(),
         Backfill(),
         Of(new("delete", "Deletes a schedule but keeps its runs."), (client, one, _, cancel) => DeleteAsync(client, one, cancel),
-            static (writer, gone) => writer.WriteLine(Printable.Line($"{gone.Name}  is deleted"))),
+            static (writer, gone) => writer.WriteLine(Printable.Line($"{gone.Name}  {OutcomeOf(gone)}"))),
     };
 
     private Command Trigger()
@@ -76,6 +77,9 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         }, cancel));
         return command;
     }
+
+    private static string OutcomeOf(Schedule gone) =>
+        gone.Warnings.Contains(SchedulesService.NothingDeleted) ? "does not exist" : "is deleted";
 
     // Deleting twice is no error, so the schedule may be gone already.
     private static async Task<Schedule> DeleteAsync(SwimClient client, ScheduleRequest one, CancellationToken cancel)

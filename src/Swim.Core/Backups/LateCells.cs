@@ -5,8 +5,8 @@ using Swim.Core.Schedules;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Chooses what the second pass of a backup adds: submissions, saved schedules and events, and nothing that has come of them. A later result
-/// could again stand for a job that the backup lacks.
+/// Chooses what the second pass of a backup adds: submissions, saved schedules and events, and nothing that has come of them. A later
+/// result could again stand for a job that the backup lacks.
 /// </summary>
 internal static class LateCells
 {

@@ -32,7 +32,7 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
 
     public long Rejections => Interlocked.Read(ref _rejections);
 
-    /// <summary>True for an application's endpoints, which reject a request only if the others could already fill the heap.</summary>
+    /// <summary>True for an application's endpoints, which reject only what could fill the heap while it arrives.</summary>
     public bool IsInApplication { get; init; }
 
     /// <summary>Once the other uploads hold this many bytes, a slow upload is in their way.</summary>
@@ -42,16 +42,18 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
 
     public Func<TransferLog?>? Log { get; init; }
 
+    private long RequestBytesMax => heapBytes / (IsInApplication ? CopiesWhileArriving : Copies);
+
     public Task InvokeAsync(HttpContext http, MethodRule rule, RequestDelegate next) =>
         rule.Audience is Audience.Users or Audience.Visitors ? CountAsync(http, next) : next(http);
 
     /// <summary>Counts the bytes of a request that have arrived, or throws if there is no room for them.</summary>
     public void Grow(BufferQuota.Reservation upload, long bytes)
     {
-        if (!IsInApplication && bytes > heapBytes / Copies) throw TooLarge();
+        if (bytes > RequestBytesMax) throw TooLarge();
         lock (_gate)
         {
-            var fits = upload.BytesOfOthers < (IsInApplication ? heapBytes / CopiesWhileArriving : Uploads.Limit);
+            var fits = upload.BytesOfOthers < (IsInApplication ? RequestBytesMax : Uploads.Limit);
             upload.Resize(!fits ? 0 : IsInApplication ? bytes : shares.WeightOf(bytes));
             if (fits) return;
         }
@@ -106,6 +108,6 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
     private RpcException TooLarge() => ApiErrors.Of(
         StatusCode.ResourceExhausted,
         MemoryShares.NotEnough,
-        $"This request has more than {MemoryShares.Text(heapBytes / Copies)}, a sixth of the node's heap: send smaller batches, pass large "
-        + "data by reference, or give the node more memory.");
+        $"This request has more than {MemoryShares.Text(RequestBytesMax)}, a {(IsInApplication ? "third" : "sixth")} of the node's heap: "
+        + "send smaller batches, pass large data by reference, or give the node more memory.");
 }

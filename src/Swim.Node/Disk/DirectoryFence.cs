@@ -31,7 +31,7 @@ internal sealed class DirectoryFence(string directory)
         _claim = new Claim(Path.Combine(directory, file), identity);
     }
 
-    /// <summary>Processes that start together choose the same epoch. Of those, the last one to call this method wins.</summary>
+    /// <summary>Processes that start together choose the same epoch. With this token, at most one of them continues.</summary>
     public void WriteToken(IDisk disk)
     {
         try
@@ -44,6 +44,9 @@ internal sealed class DirectoryFence(string directory)
             // A node must be able to start on a full disk. The epoch still fences it.
         }
     }
+
+    /// <summary>Returns a fence that rejects every write, for the abandoned threads of a node that has been restarted.</summary>
+    public DirectoryFence CreateClosed() => new(directory) { _isTakenOver = true };
 
     public void ThrowIfTakenOver()
     {

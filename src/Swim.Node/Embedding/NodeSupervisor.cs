@@ -89,7 +89,7 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
     }
 
     private bool MayRestart(NodeHost failed, CancellationToken stopping) =>
-        failed.Completion.IsFaulted && !failed.HasFailedForGood && !stopping.IsCancellationRequested
+        failed.Completion.IsFaulted && !failed.HasFailedPermanently && !stopping.IsCancellationRequested
         && _failedRestarts < FailedRestartsMax && !(failed.HasAbandonedThread && _abandonedThreads == AbandonedThreadsMax);
 
     private async Task RestartAsync(NodeHost failed, CancellationToken stopping)
@@ -138,7 +138,9 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         stopping.ThrowIfCancellationRequested();
         attach(node);
         node.Metrics.BeginAtZero();
+        var (replaced, closed) = (Node.Disk, node.Disk.Fence.CreateClosed());
         _current = new Incarnation(node);
+        replaced.Fence = closed;
     }
 
     private sealed class Incarnation(NodeHost node)
@@ -150,6 +152,6 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         /// <summary>Completes when the next node has started, or when it is certain that none will.</summary>
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool IsRestarting => node.Completion.IsFaulted && !node.HasFailedForGood && !Replaced.Task.IsCompleted;
+        public bool IsRestarting => node.Completion.IsFaulted && !node.HasFailedPermanently && !Replaced.Task.IsCompleted;
     }
 }

@@ -11,6 +11,8 @@ namespace Swim.Node.Grpc;
 /// <summary>The API's schedules: checks and translates, then asks the state core.</summary>
 internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBase
 {
+    public const string NothingDeleted = "No schedule has this name, so nothing was deleted.";
+
     private readonly CoreCalls _core = new(node);
     private readonly WorkflowCompiler _compiler = new(node);
 
@@ -55,7 +57,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         catch (RpcException refusal) when (node.ForgetsDeletedSchedules && ApiErrors.CodeOf(refusal) == "SCHEDULE_NOT_FOUND")
         {
             // Deleting a schedule twice succeeds, however long ago the first time was.
-            return new Schedule { Name = command.Name, Warnings = { "No schedule has this name, so nothing was deleted." } };
+            return new Schedule { Name = command.Name, Warnings = { NothingDeleted } };
         }
     }
 

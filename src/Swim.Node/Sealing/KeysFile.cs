@@ -85,12 +85,14 @@ internal static class KeysFile
         {
             var text = lines[number - 1].Trim();
             if (text.Length == 0 || text[0] == '#') continue;
-            if (EncryptionKey.TryParse(text, out var fault) is not { } key) faults.Add($"{source} {unit} {number} {fault}: a key is {EncryptionKey.SecretBytes} random bytes in base64.");
+            if (EncryptionKey.TryParse(text, out var fault) is not { } key)
+                faults.Add($"{source} {unit} {number} {fault}: a key is {EncryptionKey.SecretBytes} random bytes in base64.");
             else if (ring is null) ring = KeyRing.Of(key);
             else if (WhyNot(ring.With(key, out ring), unit) is { } why) faults.Add($"{source} {unit} {number} {why}");
         }
 
-        if (ring is null && faults.Count == faultsBefore) faults.Add($"{source} has no key. Write one per {unit}: {EncryptionKey.SecretBytes} random bytes in base64.");
+        if (ring is null && faults.Count == faultsBefore)
+            faults.Add($"{source} has no key. Write one per {unit}: {EncryptionKey.SecretBytes} random bytes in base64.");
         return faults.Count == faultsBefore ? ring : null;
     }
 

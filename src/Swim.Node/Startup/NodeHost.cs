@@ -136,8 +136,9 @@ public sealed class NodeHost : IAsyncDisposable
     internal bool CountsAsCrash { get; set; }
 
     /// <summary>True if a restart can't help, because the node was stopped or removed, or can't trust its directory.</summary>
-    internal bool HasFailedForGood =>
-        Volatile.Read(ref _endedAs) == Stopped || Volatile.Read(ref _isRemoved) != 0 || Volatile.Read(ref _isDataLost) != 0 || _hasSyncFailed;
+    internal bool HasFailedPermanently =>
+        Volatile.Read(ref _endedAs) == Stopped || Volatile.Read(ref _isRemoved) != 0 || Volatile.Read(ref _isDataLost) != 0
+        || _hasSyncFailed;
 
     /// <summary>True if one of the node's loops was still hanging when the node stopped.</summary>
     internal bool HasAbandonedThread => _state.Loop.IsAbandoned || _membership.Loop.IsAbandoned;
@@ -228,7 +229,7 @@ public sealed class NodeHost : IAsyncDisposable
         _state?.ReleaseState();
     }
 
-    /// <summary>Sets <see cref="HasFailedForGood"/> if the data directory is gone, or another process has opened it.</summary>
+    /// <summary>Sets <see cref="HasFailedPermanently"/> if the data directory is gone, or another process has opened it.</summary>
     internal void CheckDirectory()
     {
         if (_deployment.FindLossAfterStop() is { } loss) OnFatal(new DiskException(loss));

@@ -44,6 +44,9 @@ internal sealed partial record Excuse
     public static Excuse CancellationExpired { get; } = new(nameof(CancellationExpired), "docs/reference/guarantees.md",
         "for the nodes' grace period (24 hours by default), or longer while a node is down.");
 
+    public static Excuse TickDueAfterClockJump { get; } = new(nameof(TickDueAfterClockJump), "docs/reference/guarantees.md",
+        "Overdue work then starts immediately.");
+
     public static Excuse LostDuringTrial { get; } = new(nameof(LostDuringTrial), "docs/reference/guarantees.md",
         "A healthy task can therefore fail with `POISONED` if another task, or anything else, ends its process during its trial.");
 }

@@ -113,7 +113,9 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
     // A clock that jumps forward can end the grace period while a client is still retrying.
     private bool ArrivedAfterGrace(Simulator cluster, WorkflowId job, KeyCall cancel) =>
         evidence.Writes.Of(job).FirstOrDefault(static write => write.WasDurable) is { } stored
-        && stored.Cell.Timestamp.PhysicalMs - (cancel.Id.UnixUs / 1_000) >= cluster.World.Forgetting.Grace.TotalMilliseconds;
+        && evidence.Writes.InBucket(Buckets.BucketOf(job.Place)).LastOrDefault(
+            write => write.Kind == CellKind.Tombstone && CellPayloads.Tombstone(write.Cell).Mark?.Call == cancel.Id) is { } mark
+        && stored.Cell.Timestamp.PhysicalMs - mark.Cell.Timestamp.PhysicalMs >= cluster.World.Forgetting.Grace.TotalMilliseconds;
 
     // A decision about the job and another one about its key were made without knowing of each other.
     private bool HadTwoCoordinators(WorkflowId job, TimeSpan until, List<KeyCall> calls)

@@ -57,7 +57,7 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     {
         if (SavedMs is not { } saved || FirstOnTime(cluster) is not { } last) return "no tick after the heal was on time";
         var skewMs = Math.Min(transcript.Skew.TotalMilliseconds, cluster.Evidence.ClockErrorMsOf(ScheduleId) + UsualSkewMs);
-        if (Ticks().Find(run => run.Call.TrueMs < run.Ms - skewMs && !_dueByOwnersClock.Contains(run.Ms)).Call is { } early)
+        if (Ticks().Find(run => run.Call.TrueMs < run.Ms - skewMs && !WasDueByWrongClock(run.Ms, run.Call)).Call is { } early)
             return $"{early.Effect} ran at {early.At}";
         var ran = Ticks().Select(static run => run.Ms).ToHashSet();
         for (var tick = last; tick > Math.Max(saved, _savedWallMs); tick -= PeriodMs)
@@ -91,6 +91,9 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
         _latestOwnerMs = owners.Select(static node => node.Replica!.Internals().Call.Now.WallMs).Append(_latestOwnerMs).Max();
         if (tick <= _latestOwnerMs && _latestOwnerMs - tick <= WindowMs) _dueByOwnersClock.Add(tick);
     }
+
+    private bool WasDueByWrongClock(long tick, HandlerCall call) => _dueByOwnersClock.Contains(tick)
+        && tick - call.TrueMs <= transcript.Skew.TotalMilliseconds && simulator.Excuses.Use(Excuse.TickDueAfterClockJump, tick);
 
     // A node may pass over a tick only if its own clock showed the tick to be outside the window.
     private bool IsExcused(long tick) => _runs.TryGetValue(tick, out var run) && simulator.Evidence.Writes.SubmissionsOf(run).Any()

@@ -146,7 +146,7 @@ public sealed class LargeRequestTests
     }
 
     [Fact]
-    public void An_application_rejects_a_request_only_while_others_could_fill_its_heap()
+    public void An_application_rejects_only_requests_that_could_fill_its_heap()
     {
         var all = new LargeRequests(new MemoryShares(96 * Mib), heapBytes: 96 * Mib) { IsInApplication = true };
         using var first = new Transfer(all, new DefaultHttpContext());
@@ -157,6 +157,7 @@ public sealed class LargeRequestTests
         first.OnArrived(32 * Mib);
 
         Assert.Equal("BUSY", ApiErrors.CodeOf(Assert.Throws<RpcException>(() => second.OnArrived(2 * Mib))));
+        Assert.Contains("a third", Assert.Throws<RpcException>(() => first.OnArrived(33 * Mib)).Message);
     }
 
     private static async Task<TcpClient> BeginRequestAsync(Uri node, int bytes)

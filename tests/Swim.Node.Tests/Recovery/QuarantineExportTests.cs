@@ -87,6 +87,17 @@ public sealed class QuarantineExportTests : IDisposable
     }
 
     [Fact]
+    public async Task A_job_that_would_replace_a_newer_one_needs_a_review()
+    {
+        Quarantine(Compile(Waits), new() { Policy = Core.Contract.KeyPolicy.Replace });
+
+        var result = await CommandResult.OfSwimAsync("log", "quarantined", Data, "--export", _files["export"]);
+
+        Assert.Contains("replace a newer job", result.Error);
+        Assert.EndsWith("unverified.sh", Assert.Single(Directory.GetFiles(_files["export"], "*.sh", SearchOption.AllDirectories)));
+    }
+
+    [Fact]
     public async Task An_export_directory_must_be_empty()
     {
         Quarantine(Compile(Waits));
@@ -181,14 +192,17 @@ public sealed class QuarantineExportTests : IDisposable
     }
 
     // Writes the data directory of a node whose only workflow was rejected by the other owners.
-    private void Quarantine(string canonical)
+    private void Quarantine(string canonical, Core.Contract.JobTerms? terms = null)
     {
         var store = new CellStore(new HybridLogicalClock());
         using var disk = LinuxDisk.OpenDirectory(Data);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = Owner, SegmentBytes = 64 << 10 }, store.Receiver, out _);
         var id = new WorkflowId(1, 1);
         var empty = Blob.Of(default);
-        var submission = new DefinitionValue("default", "key", Core.Contract.AckLevel.K, Blob.Of(Encoding.UTF8.GetBytes(canonical)), empty);
+        var submission = new DefinitionValue("default", "key", Core.Contract.AckLevel.K, Blob.Of(Encoding.UTF8.GetBytes(canonical)), empty)
+        {
+            Terms = terms,
+        };
         store.UseWriter(1);
         store.Write(Owner, HlcTimestamp.From(1, 0), new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(submission));
         store.Write(Owner, HlcTimestamp.From(1, 1), new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(empty));
