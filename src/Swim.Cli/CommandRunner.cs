@@ -64,7 +64,7 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
             }
             catch (SwimException failure) when (failure.Code == "UNREACHABLE")
             {
-                if (await HttpPort.FindAsync(options.Servers).ConfigureAwait(false) is not { } meant) throw;
+                if (await HttpPort.FindAsync(options.Servers, limit.Token).ConfigureAwait(false) is not { } meant) throw;
                 throw new SwimException(failure.Status, failure.Code, meant, retryable: false, inner: failure);
             }
         });

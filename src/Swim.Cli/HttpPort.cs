@@ -16,19 +16,20 @@ internal static class HttpPort
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
     /// <summary>A sentence with the right address where one of <paramref name="servers"/> is such a port; else null.</summary>
-    public static async Task<string?> FindAsync(IReadOnlyList<ServerAddress> servers)
+    public static async Task<string?> FindAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancel)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectTimeout = ConnectTimeout }) { Timeout = Patience };
-        var nodes = await Task.WhenAll(servers.Select(server => SelfAsync(http, server))).ConfigureAwait(false);
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectTimeout = ConnectTimeout });
+        http.Timeout = Patience;
+        var nodes = await Task.WhenAll(servers.Select(server => SelfAsync(http, server, cancel))).ConfigureAwait(false);
         var found = Array.FindIndex(nodes, static node => node is not null);
         return found < 0 ? null : $"{servers[found]} is the HTTP port of {nodes[found]!.Name}. Use its gRPC port: {servers[found] with { Port = nodes[found]!.GrpcPort }}.";
     }
 
-    private static async Task<Member?> SelfAsync(HttpClient http, ServerAddress server)
+    private static async Task<Member?> SelfAsync(HttpClient http, ServerAddress server, CancellationToken cancel)
     {
         try
         {
-            var members = await http.GetStringAsync(new Uri(server.Uri, "/v1/cluster/members")).ConfigureAwait(false);
+            var members = await http.GetStringAsync(new Uri(server.Uri, "/v1/cluster/members"), cancel).ConfigureAwait(false);
             return Parser.Parse<GetMembersResponse>(members).Members.FirstOrDefault(static member => member.Self);
         }
         catch (Exception fault) when (fault is HttpRequestException or OperationCanceledException or InvalidProtocolBufferException or JsonException)

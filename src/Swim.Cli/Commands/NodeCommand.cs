@@ -105,7 +105,8 @@ internal static class NodeCommand
         for (var poll = 1; !node.IsReady && !node.Completion.IsCompleted && !told.IsCompleted; poll++)
         {
             await Task.Delay(ReadyPoll, CancellationToken.None).ConfigureAwait(false);
-            if (poll == PollsAlone && options.Seeds.Count > 0) await SayAloneAsync(node, options, terminal.Error).ConfigureAwait(false);
+            if (poll == PollsAlone && options.Seeds.Count > 0)
+                await SayAloneAsync(node, options, terminal.Error, cancel).ConfigureAwait(false);
         }
 
         if (node.IsReady && !told.IsCompleted) await SayReadyAsync(node, options, terminal.Out).ConfigureAwait(false);
@@ -146,12 +147,13 @@ internal static class NodeCommand
     }
 
     // Nobody else would say so: the node itself goes on trying, since its seeds may only start later.
-    private static async Task SayAloneAsync(NodeHost node, NodeOptions options, TextWriter error)
+    private static async Task SayAloneAsync(NodeHost node, NodeOptions options, TextWriter error, CancellationToken cancel)
     {
         var known = node.Parts.Membership.Members.Members.Count;
         var why = known > 1 && known < options.InitialMembers
             ? $"--initial-members is {options.InitialMembers}, and only {known} members are known yet."
-            : await HttpPort.FindAsync([.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))]).ConfigureAwait(false)
+            : await HttpPort.FindAsync([.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))], cancel)
+                .ConfigureAwait(false)
             ?? $"no address in --seeds has answered yet: {string.Join(", ", options.Seeds)}. Each must be the gRPC address of another node.";
         await error.WriteLineAsync($"swim node: {why} The node keeps trying.").ConfigureAwait(false);
     }

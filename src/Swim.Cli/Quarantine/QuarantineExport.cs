@@ -27,7 +27,7 @@ internal sealed class QuarantineExport(string directory)
         var script = schedule is null
             ? ResubmitScript.OfWorkflow(cells.Id, submission)
             : ResubmitScript.OfSchedule(submission.Namespace, schedule, cells.IsPaused);
-        // Resubmitting such a job would cancel a newer job with the same key.
+        // Resubmitting a Replace job would cancel a newer job with the same key.
         var needsReview = !isExact || submission.Terms?.Policy == KeyPolicy.Replace;
         if (needsReview) UnverifiedCount++;
         try

@@ -18,6 +18,8 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
 
     private long NowMs => node.NowMs;
 
+    private bool ForgetsDeletedSchedules => node.ClusterLevel >= LanguageLevel.OfJobControl;
+
     public override async Task<Schedule> CreateSchedule(CreateScheduleRequest request, ServerCallContext context)
     {
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
@@ -54,7 +56,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         {
             return await ShowAsync(command, context).ConfigureAwait(false);
         }
-        catch (RpcException refusal) when (node.ForgetsDeletedSchedules && ApiErrors.CodeOf(refusal) == "SCHEDULE_NOT_FOUND")
+        catch (RpcException refusal) when (ForgetsDeletedSchedules && ApiErrors.CodeOf(refusal) == "SCHEDULE_NOT_FOUND")
         {
             // Deleting a schedule twice succeeds, however long ago the first time was.
             return new Schedule { Name = command.Name, Warnings = { NothingDeleted } };

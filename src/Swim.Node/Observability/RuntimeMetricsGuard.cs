@@ -35,7 +35,7 @@ internal static class RuntimeMetricsGuard
 
     private static void Count(EventHandler<FirstChanceExceptionEventArgs> counter, object? sender, FirstChanceExceptionEventArgs? thrown)
     {
-        // Counting allocates, and each allocation that fails would raise the event again, until the stack overflows.
+        // Counting can allocate, and an allocation that fails would raise the event again.
         if (thrown?.Exception is null or OutOfMemoryException) return;
         try
         {

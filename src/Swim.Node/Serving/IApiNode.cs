@@ -24,8 +24,8 @@ internal interface IApiNode
     /// <summary>False until it has joined its cluster.</summary>
     bool HasJoined { get; }
 
-    /// <summary>True once the cluster uses the language level at which deleted schedules leave no trace.</summary>
-    bool ForgetsDeletedSchedules => false;
+    /// <summary>The language level that the cluster uses.</summary>
+    int ClusterLevel { get; }
 
     /// <summary>Milliseconds since 1970.</summary>
     long NowMs { get; }

@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
@@ -82,7 +81,7 @@ internal sealed record NodeParts(
 
     public bool HasJoined => Membership.IsReady;
 
-    public bool ForgetsDeletedSchedules => State.Level >= LanguageLevel.OfJobControl;
+    public int ClusterLevel => State.Level;
 
     public long NowMs => HostClock.Now.WallMs;
 

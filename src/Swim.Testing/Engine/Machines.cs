@@ -125,6 +125,7 @@ internal sealed class Machines
     private NodeSight SightOf(SimNode node) =>
         new(node.Index, node.Id, node.IsUp, node.Members ?? MembersSnapshot.Empty, node.Replica?.Pools ?? PoolDirectory.Empty)
         {
+            ClusterLevel = node.Replica?.ClusterLevel ?? 0,
             CutOffFrom = [.. Enumerable.Range(0, Nodes.Count).Where(other => _cluster.Network.Cuts.Has(node.Index, other))],
         };
 

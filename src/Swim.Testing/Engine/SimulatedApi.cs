@@ -23,6 +23,8 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
     // A call waits for a node that is starting.
     public bool HasJoined => true;
 
+    public int ClusterLevel => Seen.ClusterLevel;
+
     public long NowMs => nodes.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public IEnumerable<MemberRecord> Members => Seen.Members.Members.Values;
@@ -78,6 +80,8 @@ internal sealed record NodeSight(int Index, NodeId Id, bool IsUp, MembersSnapsho
 {
     /// <summary>The nodes on the other side of a partition.</summary>
     public required IReadOnlyList<int> CutOffFrom { get; init; }
+
+    public required int ClusterLevel { get; init; }
 
     public string Name => NameOf(Index);
 

@@ -74,7 +74,7 @@ public sealed class HostingTests
         Assert.Equal("SCHEDULE_NOT_FOUND", (await Assert.ThrowsAsync<SwimException>(() => app.Client.DeleteScheduleAsync(request))).Code);
 
         await app.Node.Parts.AskAsync(new Core.Contract.RaiseLevelCommand(Core.Workflows.LanguageLevel.Spoken), default);
-        await Instance.UntilAsync("the level is raised", () => app.Node.Parts.ForgetsDeletedSchedules);
+        await Instance.UntilAsync("the level is raised", () => app.Node.Parts.ClusterLevel == Core.Workflows.LanguageLevel.Spoken);
 
         Assert.Contains("nothing was deleted", Assert.Single((await app.Client.DeleteScheduleAsync(request)).Warnings));
     }
