@@ -21,12 +21,17 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
     [InlineData("waiting-methods")]
     [InlineData("large-results")]
     [InlineData("slow-readers")]
-    public async Task The_application_never_runs_out_of_memory(string load)
+    public Task The_application_never_runs_out_of_memory(string load) => AssertChildSucceedsAsync(load, heapMib: 256);
+
+    [Fact, Trait("Speed", "Long")]
+    public Task Escape_tracking_survives_a_full_heap() => AssertChildSucceedsAsync(FullHeapPool.Load, heapMib: 32);
+
+    private async Task AssertChildSucceedsAsync(string load, int heapMib)
     {
         using var child = Process.Start(new ProcessStartInfo("dotnet", [typeof(SmallHeapTests).Assembly.Location, Command, load])
         {
             RedirectStandardError = true,
-            Environment = { ["DOTNET_GCHeapHardLimit"] = "10000000" },
+            Environment = { ["DOTNET_GCHeapHardLimit"] = $"{heapMib << 20:x}" },
         })!;
         try
         {
@@ -42,6 +47,12 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
 
     internal static async Task RunInChildAsync(string load)
     {
+        if (load == FullHeapPool.Load)
+        {
+            FullHeapPool.Run();
+            return;
+        }
+
         // Recovering from the exception would hide the failure.
         AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>
         {

@@ -102,7 +102,7 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
         {
             run.Scheduler.RunOutside(write);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception)
         {
             // A broken or disposed logger must neither block the run nor end the process.
         }

@@ -39,6 +39,7 @@ internal sealed class RuntimeEvents : EventListener
 
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
+        EventErrorGuard.OnEventRaised();
         switch (eventData.EventId)
         {
             case WorkQueued when eventData.Payload is [long id]:

@@ -63,7 +63,7 @@ internal sealed class UnobservedFaults(ILogger log, string workflowId)
                     if (Reporters.TryGetValue(exception, out var report)) report(exception);
                 }
             }
-            catch (Exception fault) when (fault is not OutOfMemoryException)
+            catch (Exception)
             {
                 // The logger may have been disposed, and an exception on the finalizer thread would end the process.
             }
