@@ -22,6 +22,8 @@ internal sealed class AttemptCommits(
     ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves,
     NoteCommits notes, ControlFlow flow, ToolTimes times, Decisions decisions)
 {
+    private static readonly TaskFailure UnexpectedDecision = new(AnswerCheck.Invalid, "Only a task with 'replay' takes a decision.", false);
+
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
     {
@@ -29,32 +31,31 @@ internal sealed class AttemptCommits(
         if (store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
         if (attempt.Task >= definition.Tasks.Count) return true;
         using var holding = cells.TakeInHand();
-        var isReplayed = definition.Tasks[attempt.Task].IsReplayed;
-        if (!isReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsIn(ended.Outcome.Output))
-            ended = ended with { Outcome = AsFailure(ended.Outcome, new(AnswerCheck.Invalid, "Only a task with 'replay' takes a decision.", false)) };
-        var hasSucceeded = ended.Outcome.Kind == AttemptOutcomeKind.Succeeded;
+        var task = definition.Tasks[attempt.Task];
+        if (!task.IsReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsIn(ended.Outcome.Output))
+            ended = ended with { Outcome = AsFailure(ended.Outcome, UnexpectedDecision) };
         if (!flow.Rollbacks.Facts.TryNote(cells, ended)) return false;
-        if (ended.IsLate || cells.HasImpossibleStatus(definition.Tasks[attempt.Task])) return true;
+        if (ended.IsLate || cells.HasImpossibleStatus(task)) return true;
         AttemptTails.Keep(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
         if (status is not null && status.Generation > attempt.Generation)
         {
-            if (cells.HasRetries && hasSucceeded) CommitLate(executor, cells, ended, status);
+            if (cells.HasRetries && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) CommitLate(executor, cells, ended, status);
             return true;
         }
 
         if (status is not null && status.Generation < attempt.Generation) status = null;
-        var mayStillRun = definition.Tasks[attempt.Task].Need.IsForWorker && !ended.IsFromWorker;
+        var mayStillRun = task.Need.IsForWorker && !ended.IsFromWorker;
         if (mayStillRun && HasMovedOn(executor, attempt, status)) return true;
         if (ended.IsFromWorker) moves.CopyInputs(cells, attempt, executor);
         switch (ended.Outcome.Kind)
         {
-            case AttemptOutcomeKind.Succeeded when isReplayed:
+            case AttemptOutcomeKind.Succeeded when task.IsReplayed:
                 decisions.Commit(cells, ended);
                 break;
-            case not AttemptOutcomeKind.Succeeded when isReplayed && ClaimBook.StatusOf(cells, attempt) is null: break;
-            case AttemptOutcomeKind.Succeeded when definition.Tasks[attempt.Task].StrictFencing && IsFenced(attempt, status): break;
+            case not AttemptOutcomeKind.Succeeded when task.IsReplayed && ClaimBook.StatusOf(cells, attempt) is null: break;
+            case AttemptOutcomeKind.Succeeded when task.StrictFencing && IsFenced(attempt, status): break;
             case AttemptOutcomeKind.Succeeded when ReturnedWorkflow.IsIn(ended.Outcome.Output):
                 if (!flow.Returns.TryCommit(executor, cells, ended, status)) return false;
                 break;
@@ -63,7 +64,7 @@ internal sealed class AttemptCommits(
                 if (isLast) CommitSuccess(executor, cells, attempt, ended.Outcome, status);
                 break;
             case not AttemptOutcomeKind.Succeeded when status?.IsControl == true: break;
-            case AttemptOutcomeKind.Failed: CommitFailure(executor, cells, definition.Tasks[attempt.Task], ended, status); break;
+            case AttemptOutcomeKind.Failed: CommitFailure(executor, cells, task, ended, status); break;
             default: CommitStop(executor, cells, ended, status); break;
         }
 
@@ -72,7 +73,7 @@ internal sealed class AttemptCommits(
         {
             claim.Learners?.Invoke(AttemptHealths.Of(ended.Outcome));
             var tookMs = ended.Outcome.FinishedUnixMs - ended.Outcome.StartedUnixMs;
-            if (ended.IsFromWorker) times.Note(definition.Tasks[attempt.Task].Tool, tookMs);
+            if (ended.IsFromWorker) times.Note(task.Tool, tookMs);
             Spans.OfAttempt(call, cells, executor, ended);
         }
 

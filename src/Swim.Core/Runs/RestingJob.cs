@@ -22,18 +22,15 @@ internal sealed record RestingJob(RunSummary Summary, RunActivity Activity, Task
     public long HeldBytes => (HasLimits ? HeldMemory.OfPassage : 0)
         + (Summary.Facts?.Labels.Sum(static label => HeldMemory.OfSummaryLabel + (sizeof(char) * label.Length)) ?? 0);
 
-    private static bool IsJob(WorkflowDefinition definition) => definition.Tasks.Count == 1 || Jobs.IsDelayed(definition);
-
-    /// <summary>True for an open run of one task, with or without a delay, whose states have nothing that its cells lack.</summary>
+    /// <summary>True for a waiting job whose derived state can be rebuilt from its cells.</summary>
     public static bool IsPossible(WorkflowCells cells, RunState run) =>
-        IsJob(run.Definition)
-        && run[run.Definition.Tasks.Count - 1] is TaskState.Pending or TaskState.RetryWait
-        && run is { HasMemory: false, Shown: null, Method: null, Effects: null, Comparisons: null, Phase: WorkflowPhase.Active }
+        run.Definition is { Kind: WorkflowKind.Job, Consistency: not WorkflowConsistency.Majority, Tasks: [.., var last] }
+        && run[last.Index] is TaskState.Pending or TaskState.RetryWait
+        && run is { HasMemory: false, Shown: null, Effects: null, Comparisons: null, Phase: WorkflowPhase.Active }
         && cells is { Lineage: null, EventCount: 0, IsPaused: false }
-        && run.Definition is { Consistency: not WorkflowConsistency.Majority, Tasks: [.., { IsControl: false } last] }
         && !last.Scheduling.Placement.HasHome
         && run.LastArgumentBytes < MemoryShares.LargeValueBytes
-        && (run.Definition.Tasks.Count == 1 || IsPlainDelay(run.Definition.Tasks));
+        && (!run.Definition.IsDelayed || IsPlainDelay(run.Definition.Tasks));
 
     /// <summary>Returns it with the time of its activity.</summary>
     public static (RestingJob Job, long DueMs) Of(WorkflowCells cells, RunState run, RunSummary summary)

@@ -46,7 +46,7 @@ public sealed class RunState
         _counts[(int)TaskState.Pending] = _states.Length;
         if (definition.OnWinnerChange != WinnerChangePolicy.Accept) Comparisons = new Comparisons(definition);
         if (definition is { IsInSaga: true, Group: null }) Effects = new EffectBook(cells, () => HasFailed);
-        if (definition.Method is { } method) Method = new MethodRun(cells, method);
+        if (definition.Kind == WorkflowKind.Method) Method = new MethodRun(cells, definition.Tasks[^1]);
         Rules = new StartRules(cells, definition, _dependents, Review) { Effects = Effects };
     }
 
@@ -161,7 +161,7 @@ public sealed class RunState
             _cells.Cause is StopCause.Timeout or StopCause.Failed or StopCause.ParentGone ? WorkflowState.Failed : WorkflowState.Cancelled,
         { Rules.Elements.All.Failed: 0 } => WorkflowState.Succeeded,
         { Effects.IsWholeDue: true } or { Definition.Group.Kind: GroupKind.Saga } => WorkflowState.Failed,
-        _ => Rules.Main.Succeeded > (Jobs.IsDelayed(Definition) ? 1 : 0) ? WorkflowState.Partial : WorkflowState.Failed,
+        _ => Rules.Main.Succeeded > (Definition.IsDelayed ? 1 : 0) ? WorkflowState.Partial : WorkflowState.Failed,
     };
 
     /// <summary>What the written phase makes of it while a task is open, or while an end is not to be shown yet.</summary>

@@ -62,7 +62,7 @@ internal sealed record RunSummary(
     }
 
     private static long DelayEndOf(WorkflowCells cells, RunState run) =>
-        Jobs.IsDelayed(run.Definition) && run[Jobs.Wait].IsTerminal() ? cells.StatusOf(Jobs.Wait)?.Timestamp.PhysicalMs ?? 0 : 0;
+        run.Definition.IsDelayed && run[Jobs.Wait].IsTerminal() ? cells.StatusOf(Jobs.Wait)?.Timestamp.PhysicalMs ?? 0 : 0;
 
     private static AddedCount AddedOf(RunState run)
     {

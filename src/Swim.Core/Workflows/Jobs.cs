@@ -1,8 +1,6 @@
-using Swim.Core.Workflows.Control;
-
 namespace Swim.Core.Workflows;
 
-/// <summary>A job is a workflow of one task with a reserved ID. Its delay is a wait before that task, and is no work of its own.</summary>
+/// <summary>The names and positions that clients use in the document of a job or a workflow method.</summary>
 internal static class Jobs
 {
     /// <summary>The index of a delayed job's wait.</summary>
@@ -15,6 +13,4 @@ internal static class Jobs
 
     /// <summary>The member that has a job's only argument, where that cannot be split into members.</summary>
     public const string ValueMember = "swim-value";
-
-    public static bool IsDelayed(WorkflowDefinition definition) => definition.Tasks is [{ Tool: ControlTools.Wait }, { Id: TaskId }];
 }

@@ -58,8 +58,11 @@ public sealed record WorkflowDefinition(
     /// <summary>True for a workflow that uses <c>compensate</c>, and for its children but those that clean up.</summary>
     public bool IsInSaga { get; init; }
 
-    /// <summary>The task that is a workflow method, or null.</summary>
-    internal TaskDefinition? Method { get; init; }
+    /// <summary>Set by the reader. A copy that adds or removes tasks must set it and <see cref="IsDelayed"/> again.</summary>
+    internal WorkflowKind Kind { get; init; }
+
+    /// <summary>True if the task at <see cref="Jobs.Wait"/> only delays the job or method, and doesn't count as work.</summary>
+    internal bool IsDelayed { get; init; }
 
     /// <summary>
     /// The definition that this one equals but for its labels and one concurrency key, or null. What is derived is kept only there.
@@ -123,6 +126,14 @@ public sealed record WorkflowDefinition(
     private static string? EventOf(TaskDefinition task) => task.Need.IsForWorker ? ""
         : task.Tool != ControlTools.Wait || task.Arguments["event"] is not { } written ? null
         : ValueTemplate.TextOf(written) is var name && ValueTemplate.IsIn(name) ? "" : name;
+}
+
+/// <summary>A job or a workflow method has one task that an executor runs, which may follow a delay. All else is a graph.</summary>
+internal enum WorkflowKind : byte
+{
+    Graph,
+    Job,
+    Method,
 }
 
 /// <summary>What happens to a task that was given a result which no longer is the winner.</summary>

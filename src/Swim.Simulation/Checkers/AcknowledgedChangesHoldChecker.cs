@@ -50,7 +50,7 @@ internal sealed class AcknowledgedChangesHoldChecker(Simulator simulator) : IChe
         if (!_cancellations.ContainsKey(cell.Key.Workflow) || Evidence.Writes.Find(cell) is not { IsClaim: true }) return;
         var cells = Owners.Cells(simulator.Nodes[node], cell.Key.Workflow)!;
         var task = cells.Definition!.Tasks[(int)cell.Key.Subkey.A];
-        if (cells is { Phase: WorkflowPhase.Cancelling, Definition.Method: null } && task.Flow.Section == Section.Tasks)
+        if (cells is { Phase: WorkflowPhase.Cancelling, Definition.Kind: not WorkflowKind.Method } && task.Flow.Section == Section.Tasks)
             _violation ??= $"n{node} started task {task.Id} of {cells.Id}, which it knew to be cancelled";
     }
 

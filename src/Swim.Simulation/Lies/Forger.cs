@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Lies;
 
@@ -15,8 +16,8 @@ internal sealed class Forger(Prng prng, bool hasPlausibleStamps)
     public List<Cell> About(Bucket bucket, Cell victim, long nowMs)
     {
         if (bucket.Find(victim.Key.Workflow) is not { } cells) return [];
-        if (bucket.Find(cells.RootId) is { } root && prng.Chance(root.Definition?.Method is null ? 20 : 400))
-            return Decodable(new JournalLies(prng).About(cells.Definition?.Method is null ? root : cells), victim, nowMs);
+        if (bucket.Find(cells.RootId) is { } root && prng.Chance(root.Definition?.Kind != WorkflowKind.Method ? 20 : 400))
+            return Decodable(new JournalLies(prng).About(cells.Definition?.Kind != WorkflowKind.Method ? root : cells), victim, nowMs);
         var all = bucket.Workflows.ToList();
         var lies = new WorkflowLies(prng, cells, all, victim.Dot);
         var other = prng.Pick(prng.Pick(all).All.ToList());

@@ -65,7 +65,8 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
     public static string? WhyNot(WorkflowCells root, WorkflowCells parent, TaskDefinition task, WorkflowDefinition? body)
     {
         if (body is not { Group: null }) return "cannot be read by this version";
-        if (body.Method is not null && !task.IsReplayed) return "has a workflow method, which only another can call: enqueue it instead";
+        if (body.Kind == WorkflowKind.Method && !task.IsReplayed)
+            return "has a workflow method, which only another can call: enqueue it instead";
         if (Reopener.DepthOf(parent) >= DepthMax) return $"would lie over {DepthMax} children deep: loop with 'until' or 'foreach'";
         if (body.Consistency > root.Definition!.Consistency) return "needs 'consistency: majority': set that in the submitted document";
         if (body.IsInSaga && !root.Definition.IsInSaga) return "has an undo, and the submitted one has none: give one of its tasks one";

@@ -93,7 +93,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         Enumerable.Range(0, counted.AllTasks).Select(task => new TaskRef(counted.Id, task));
 
     // A job that is not due yet asks nothing of the workers.
-    private static int CountOf(RunState run) => Jobs.IsDelayed(run.Definition) && !run[Jobs.Wait].IsTerminal()
+    private static int CountOf(RunState run) => run.Definition.IsDelayed && !run[Jobs.Wait].IsTerminal()
         ? 0
         : run.CountOf(TaskState.Pending) + run.CountOf(TaskState.RetryWait);
 

@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Journals;
 
@@ -77,7 +78,7 @@ internal static class JournalViews
     /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to it.</remarks>
     public static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> StrayEffectsOf(WorkflowCells root)
     {
-        if (root is not { Definition.Method: not null, Run.Outcome: WorkflowState.Succeeded, Effects: { } book }) return [];
+        if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: WorkflowState.Succeeded, Effects: { } book }) return [];
         var inChildren =
             from saga in book.Sagas
             where saga is { Debts.Owed: > 0, Verdict: SagaVerdict.Kept } && !book.IsDue(saga)

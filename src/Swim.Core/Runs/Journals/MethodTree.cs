@@ -3,6 +3,7 @@ using Swim.Core.Cells.Journals;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Journals;
@@ -13,13 +14,15 @@ internal static class MethodTree
     extension(WorkflowCells cells)
     {
         /// <summary>It is null unless this is the run of a workflow method.</summary>
-        public MethodRun? Method => DerivedRun.Of(cells).IsRestingJob || cells.Definition?.Method is null ? null : cells.Run!.Method;
+        public MethodRun? Method =>
+            DerivedRun.Of(cells).IsRestingJob || cells.Definition?.Kind != WorkflowKind.Method ? null : cells.Run!.Method;
 
         /// <summary>The run of the workflow method to whose tree it belongs, or null.</summary>
-        public WorkflowCells? MethodRoot => cells.Level >= JournalLimits.Level && cells.Root is { Definition.Method: not null } root ? root : null;
+        public WorkflowCells? MethodRoot =>
+            cells.Level >= JournalLimits.Level && cells.Root is { Definition.Kind: WorkflowKind.Method } root ? root : null;
 
         /// <summary>True for a child of a workflow method.</summary>
-        public bool IsStep => cells is { Lineage.Covers: 0, Level: >= JournalLimits.Level, Parent.Definition.Method: not null };
+        public bool IsStep => cells is { Lineage.Covers: 0, Level: >= JournalLimits.Level, Parent.Definition.Kind: WorkflowKind.Method };
 
         /// <summary>True for a step that runs a workflow method or a flow. It is a saga of its own.</summary>
         public bool IsCalledWorkflow => cells is { Lineage.BeginsSaga: true, Definition.Group.Kind: GroupKind.Run };

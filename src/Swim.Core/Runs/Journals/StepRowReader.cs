@@ -43,10 +43,10 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         if (child is null) return row;
         _readBytes += child.Submission!.Definition.Length;
         var isOpen = step.State == StepState.Open;
-        if (child.Definition is { Method: null, Tasks: [{ IsControl: false }] }) return WithTask(row, child, isOpen);
+        if (child.Definition is { Kind: WorkflowKind.Job, IsDelayed: false }) return WithTask(row, child, isOpen);
 
         // The child of a flow has one task, which runs the flow as a further child.
-        row = child.Definition!.Method is null
+        row = child.Definition!.Kind != WorkflowKind.Method
             ? row with { Kind = StepRowKind.Flow, View = row.View with { Child = child.ChildIdOf(0) ?? child.Id } }
             : row with { Kind = StepRowKind.Method };
         return isOpen ? WithWorkflow(row, child) : row;

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Sagas;
 
@@ -62,7 +63,7 @@ internal sealed class EffectBook
     public IEnumerable<Effect> DueEffects => Sagas.Where(IsDue).SelectMany(static saga => saga.Effects);
 
     // What a method's child has completed is undone by the undo of its call, and would otherwise be undone twice.
-    private bool IsAllDue => _root is { Cause: StopCause.RolledBack, Definition.Method: null };
+    private bool IsAllDue => _root is { Cause: StopCause.RolledBack, Definition.Kind: not WorkflowKind.Method };
 
     private bool KeepsEffects => _root.Cause == StopCause.KeepEffects;
 

@@ -16,6 +16,8 @@ internal static class Expansion
             TopologicalOrder = [.. all.SelectMany(element => Shift(body.TopologicalOrder, element * width))],
             MaxConcurrency = 0,
             Template = body,
+            Kind = WorkflowKind.Graph,
+            IsDelayed = false,
         };
     }
 

@@ -20,12 +20,12 @@ internal static class MethodReader
         return true;
     }
 
-    /// <summary>Names the method of a document that has one. Its run is always a saga, because any step may have an undo.</summary>
+    /// <summary>Marks a document as a workflow method. Its run is always a saga, because any step may have an undo.</summary>
     public static WorkflowDefinition Complete(ReadingContext context, PlacedNode place, WorkflowDefinition body)
     {
         if (context.Level < LanguageLevel.OfMethods || !body.AllTasks.Any(static task => task.IsReplayed)) return body;
         var isStep = context.Options.IsStored && body is { Group.Kind: GroupKind.Run, Tasks.Count: 1 };
-        if (FaultOf(body, isStep) is not { } fault) return body with { Method = body.Tasks[^1], IsInSaga = true };
+        if (FaultOf(body, isStep) is not { } fault) return body with { Kind = WorkflowKind.Method, IsInSaga = true };
         context.Invalid(place, $"A task with 'replay' {fault}.");
         return body;
     }

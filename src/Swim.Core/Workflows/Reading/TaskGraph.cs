@@ -22,7 +22,13 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
         if (Order(links) is not { } order) return null;
         var tasks = drafts.Select((draft, index) => Build(draft, index, links[index])).ToList();
         foreach (var task in tasks) Check(task, group);
-        return new WorkflowDefinition(WorkflowDefaults.Name, tasks, order.Order, order.Layers, null) { Level = context.Level };
+        var isDelayed = tasks is [{ Tool: ControlTools.Wait }, { Id: Jobs.TaskId }];
+        return new WorkflowDefinition(WorkflowDefaults.Name, tasks, order.Order, order.Layers, null)
+        {
+            Level = context.Level,
+            Kind = (tasks.Count == 1 || isDelayed) && !tasks[^1].IsControl ? WorkflowKind.Job : WorkflowKind.Graph,
+            IsDelayed = isDelayed,
+        };
     }
 
     private TaskDefinition Build(TaskDraft draft, int index, IReadOnlyList<int> links)
