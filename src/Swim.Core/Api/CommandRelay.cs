@@ -26,21 +26,33 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private readonly Dictionary<long, Relay> _relays = [];
     private long _requests;
+    private bool _isDeliveringLocal;
 
-    /// <summary>Where the command needs a language level that the cluster does not use yet, that is raised first.</summary>
-    public void Ask(BucketCommand command, Action<Reply> answer, bool isOfApi = false)
+    /// <summary>Forwards a command from this node's API, and puts its reply in the outbox.</summary>
+    public void OnCommand(long commandId, BucketCommand command) => Ask(command, isFromClient: true, reply =>
+        call.Outbox.Add(new Answer(commandId, reply) { ServedHere = _isDeliveringLocal ? command : null }));
+
+    /// <summary>Delivers the commands and replies that this node has sent to itself. Returns false if there were none.</summary>
+    public bool DeliverLocal(CommandServer server)
     {
-        var level = NeededLevel.Of(command, command.LeastLevel);
-        if (WhyNot(command, level) is { } refusal) answer(refusal);
-        else if (level <= store.System.Level.Value) Begin(command, answer, isOfApi, isOfClient: isOfApi);
-        else Begin(new RaiseLevelCommand(level), reply => AfterRaise(reply, command, answer, isOfApi));
+        if (call.Own.Count == 0) return false;
+        _isDeliveringLocal = true;
+        while (call.Own.TryDequeue(out var message))
+        {
+            if (message is ForwardAnswer answer) OnAnswer(call.Self, answer);
+            else if (message is Forward { Command: BucketCommand command, Request: var request })
+                server.OnForward(new Origin(call.Self, request) { IsOwn = true }, command);
+        }
+
+        _isDeliveringLocal = false;
+        return true;
     }
 
     /// <summary>For a part of this core, which goes on with the answer as it would with an input.</summary>
     public void AskForPart(BucketCommand command, Action<Reply> then)
     {
         var subject = store.InHand.Subject;
-        Ask(command, reply =>
+        Ask(command, isFromClient: false, reply =>
         {
             using var holding = store.InHand.Take(subject);
             // While the disk is full, nothing that an answer leads to can be written.
@@ -88,13 +100,22 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         return level <= store.System.Level.Value ? null : NeededLevel.WhyNot(call, level);
     }
 
-    private void AfterRaise(Reply reply, BucketCommand command, Action<Reply> answer, bool isOfClient)
+    // If the command needs a language level that the cluster doesn't use yet, the level is raised first.
+    private void Ask(BucketCommand command, bool isFromClient, Action<Reply> answer)
     {
-        if (reply is LevelAccepted) Begin(command, answer, isOfClient: isOfClient);
-        else answer(reply);
+        var level = NeededLevel.Of(command, command.LeastLevel);
+        if (WhyNot(command, level) is { } refusal) answer(refusal);
+        else if (level <= store.System.Level.Value) Begin(command, answer, isFromClient, mayServeInTurn: isFromClient);
+        else Begin(new RaiseLevelCommand(level), AfterRaise);
+
+        void AfterRaise(Reply reply)
+        {
+            if (reply is LevelAccepted) Begin(command, answer, isFromClient);
+            else answer(reply);
+        }
     }
 
-    private void Begin(BucketCommand command, Action<Reply> answer, bool isOfApi = false, bool isOfClient = false)
+    private void Begin(BucketCommand command, Action<Reply> answer, bool isFromClient = false, bool mayServeInTurn = false)
     {
         // This node has the tasks that an owner may then leave out.
         if (command is GetCommand { Seen: not null, Page: null } get) command = get with { TakesChanges = true };
@@ -102,8 +123,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks)
         {
             Owners = OwnersOf(command),
-            IsOfApi = isOfApi,
-            IsOfClient = isOfClient,
+            IsOfApi = mayServeInTurn,
+            IsOfClient = isFromClient,
         });
     }
 

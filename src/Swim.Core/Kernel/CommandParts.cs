@@ -16,19 +16,16 @@ internal sealed class CommandParts
     private readonly ReplicaCall _call;
     private readonly CellStore _store;
     private readonly RunTable _runs;
-    private readonly CommandRelay _relay;
-    private readonly CommandServer _server;
-    private readonly SubmitWaits _writesAwaited;
+    private readonly SubmitWaits _submitWaits;
     private readonly HistoryLister _lister;
     private readonly ListHandler _lists;
-    private bool _isServingOwn;
 
     public CommandParts(ReplicaParts parts)
     {
         var (call, store, writes, replicator) = (parts.Call, parts.Store, parts.Writes, parts.Replicator);
         (_call, _store, _runs) = (call, store, parts.Runs);
-        _relay = new CommandRelay(call, store, new Absence(call, replicator.Copied));
-        _writesAwaited = new SubmitWaits(call, store, replicator.Acks);
+        Relay = new CommandRelay(call, store, new Absence(call, replicator.Copied));
+        _submitWaits = new SubmitWaits(call, store, replicator.Acks);
         Offenders = new Offenders(call, store, writes);
         Finder = new WorkflowFinder(call, store);
         Gets = new GetWaits(call, store, replicator.Acks, Finder);
@@ -36,16 +33,16 @@ internal sealed class CommandParts
         Methods = new MethodWatch(call, store, parts.Runs, parts.Agreement);
         var firm = new FirmChanges(call, writes, parts.Duties, parts.Agreement);
         var keyHistory = new KeyHistory(call, store, writes);
-        Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties, firm, keyHistory);
+        Changes = new WorkflowChanges(call, writes, Finder, _submitWaits, parts.Due, parts.Duties, firm, keyHistory);
         Keys = new KeyCalls(
-            call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap, keyHistory, replicator.Readiness.Clock);
+            call, store, writes, parts.Planner.Keys, parts.Duties, _submitWaits, replicator.Cap, keyHistory, replicator.Readiness.Clock);
         Accounts = new NamespaceAccounts(call, store);
         System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);
-        Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, _relay.AskForPart);
-        ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _writesAwaited, _relay);
+        Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, Relay.AskForPart);
+        ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _submitWaits, Relay);
         Backups = new BackupServer(call, store, replicator);
         var history = new SealedCommands(call, replicator.Loads, keyHistory);
-        Submissions = new Submissions(call, store, writes, Finder, _writesAwaited, _relay)
+        Submissions = new Submissions(call, store, writes, Finder, _submitWaits, Relay)
         {
             Cap = replicator.Cap,
             Backlog = parts.Planner.Waiting.Backlog,
@@ -60,8 +57,14 @@ internal sealed class CommandParts
         Scans = new RunScans(call, store, parts.Runs);
         _lister = new HistoryLister(call, store, held, overviews, Scans, replicator.Jobs, replicator.Loads);
         _lists = new ListHandler(call, store, replicator.Readiness, replicator.InitialSync, List);
-        _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, history, Serve);
+        Server = new CommandServer(
+            call, store, replicator.Readiness, replicator.InitialSync, Offenders, history,
+            (asker, command) => Calls.Serve(this, asker, command));
     }
+
+    public CommandRelay Relay { get; }
+
+    public CommandServer Server { get; }
 
     public Offenders Offenders { get; }
 
@@ -95,25 +98,7 @@ internal sealed class CommandParts
     public void OnCommand(long commandId, Command command)
     {
         if (command is PageCommand page) _lists.OnCommand(commandId, page);
-        else _relay.Ask((BucketCommand)command, Answer, isOfApi: true);
-
-        void Answer(Reply reply) => _call.Outbox.Add(new Answer(commandId, reply) { ServedHere = _isServingOwn ? command : null });
-    }
-
-    /// <summary>Serves what this node's API has asked of this node, and takes the replies. False where there was nothing.</summary>
-    public bool ServeOwn()
-    {
-        if (_call.Own.Count == 0) return false;
-        _isServingOwn = true;
-        while (_call.Own.TryDequeue(out var message))
-        {
-            if (message is ForwardAnswer answer) _relay.OnAnswer(_call.Self, answer);
-            else if (message is Forward { Command: BucketCommand command, Request: var request })
-                _server.OnForward(new Origin(_call.Self, request) { IsOwn = true }, command);
-        }
-
-        _isServingOwn = false;
-        return true;
+        else Relay.OnCommand(commandId, (BucketCommand)command);
     }
 
     /// <summary>Takes a message about commands, and passes over any other.</summary>
@@ -122,7 +107,7 @@ internal sealed class CommandParts
         switch (message)
         {
             case Forward { Command: BucketCommand command } forward:
-                _server.OnForward(new Origin(from, forward.Request), command);
+                Server.OnForward(new Origin(from, forward.Request), command);
                 break;
             case Forward { Command: PageCommand command } forward:
                 _lists.OnForward(new Origin(from, forward.Request), command);
@@ -131,7 +116,7 @@ internal sealed class CommandParts
                 _lists.OnAnswer(from, answer.Request, page);
                 break;
             case ForwardAnswer answer:
-                _relay.OnAnswer(from, answer);
+                Relay.OnAnswer(from, answer);
                 break;
             case ListUnderWay word:
                 _lists.OnUnderWay(from, word.Request);
@@ -149,9 +134,7 @@ internal sealed class CommandParts
     }
 
     /// <summary>True while a command waits for the workflow.</summary>
-    public bool Awaits(WorkflowId workflow) => Gets.Has(workflow) || _writesAwaited.Has(workflow);
-
-    public void OnReady() => _server.OnReady();
+    public bool Awaits(WorkflowId workflow) => Gets.Has(workflow) || _submitWaits.Has(workflow);
 
     /// <summary>Workflows changed, or spread further: answers whoever waited for that.</summary>
     public void Review(IEnumerable<WorkflowId> changed)
@@ -159,17 +142,17 @@ internal sealed class CommandParts
         foreach (var workflow in changed)
         {
             Gets.Review(workflow);
-            _writesAwaited.Review(workflow);
+            _submitWaits.Review(workflow);
             if (!Gets.Has(workflow) && _store.Find(workflow)?.Follower is DerivedRun run) _runs.RestIfSmall(run);
         }
     }
 
     public void OnAcked(int bucket)
     {
-        if (Gets.Count > 0 || _writesAwaited.Count > 0)
+        if (Gets.Count > 0 || _submitWaits.Count > 0)
         {
             var awaited = Gets.InBucket(bucket);
-            awaited.AddRange(_writesAwaited.InBucket(bucket));
+            awaited.AddRange(_submitWaits.InBucket(bucket));
             awaited.SortOnce();
             Review(awaited);
         }
@@ -180,24 +163,22 @@ internal sealed class CommandParts
     public void OnDropped(int bucket)
     {
         Gets.OnDrop(bucket);
-        _writesAwaited.OnDrop(bucket);
+        _submitWaits.OnDrop(bucket);
     }
 
     /// <summary>Time has passed. While the disk is full, no write is confirmed.</summary>
     public void Tend()
     {
-        if (!_call.IsDiskFull) _writesAwaited.Tend();
+        if (!_call.IsDiskFull) _submitWaits.Tend();
         Gets.Tend();
         Accounts.Tend();
         Offenders.Tend();
-        _relay.Tend();
+        Relay.Tend();
         if (!_call.IsDiskFull) System.Review();
         _lists.Tend();
         Backups.Tend();
         Methods.Tend();
     }
-
-    private Reply? Serve(Origin asker, BucketCommand command) => Calls.Serve(this, asker, command);
 
     private PageReply? List(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> later) => command switch
     {

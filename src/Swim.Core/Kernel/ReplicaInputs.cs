@@ -153,7 +153,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     {
         _replicator.Settle();
         do Plan();
-        while (parts.Commands.ServeOwn() && _store.HasChanged);
+        while (parts.Commands.Relay.DeliverLocal(parts.Commands.Server) && _store.HasChanged);
         parts.Displaced.Settle();
         _replicator.Commit();
         parts.Agreement.EndTurn();
@@ -175,7 +175,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     private void GoOnOrEnd()
     {
         HasOpenTurn = true;
-        parts.Commands.ServeOwn();
+        parts.Commands.Relay.DeliverLocal(parts.Commands.Server);
         // The next input must see a new level or a removal, and planning needs what is left of the budget.
         if (_store.HasSystemNews || _store.Budget.IsSpentOnInputs) End();
         else _store.CutIfWide();

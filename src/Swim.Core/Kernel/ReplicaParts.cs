@@ -81,7 +81,7 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
         Commands.OnAcked(bucket);
     }
 
-    public void OnReady() => Commands.OnReady();
+    public void OnReady() => Commands.Server.OnReady();
 
     public void OnDropped(int bucket) => Commands.OnDropped(bucket);
 
