@@ -8,7 +8,6 @@ using Swim.Core.Runs;
 using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
@@ -45,7 +44,7 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
         if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;
         if (_blocked is not null) concerns |= Concerns.Blocked;
         if (cells.Method is not null && agreement.WhyStalled(cells) is not null) concerns |= Concerns.Stuck;
-        var isHeld = cells.IsPaused || cells.Predecessor is not null;
+        var isHeld = Holds.Of(cells) != HoldReason.None;
         foreach (var work in _tree)
         {
             if (work.AwaitsApproval) concerns |= Concerns.Approval;

@@ -111,7 +111,8 @@ internal sealed partial class Explainer(
         if (cells is { AwaitsParent: true, AwaitedParent: { } parent })
             return Of(task, current, WaitReason.Dependencies, FlowWords.OfParent(parent));
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
-        if (cells.Predecessor is { } earlier)
+        var hold = Holds.Of(cells, task);
+        if (hold == HoldReason.KeyInUse && cells.Predecessor is { } earlier)
             return Of(task, current, WaitReason.Limit, $"Ready; waits for the end of workflow {earlier.Id}, which has the same key.");
         if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > call.Now.WallMs)
             return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - call.Now.WallMs)}.", 0,
@@ -124,7 +125,7 @@ internal sealed partial class Explainer(
             return Of(task, current, WaitReason.Retry, text, status.Timestamp.PhysicalMs, retryAtMs);
         }
 
-        return Ready(cells, task, current, ahead);
+        return Ready(cells, task, current, hold, ahead);
     }
 
     private TaskExplanation Running(WorkflowCells cells, TaskDefinition task, TaskStatus status)
@@ -151,19 +152,20 @@ internal sealed partial class Explainer(
     }
 
     // All that the cells tell is that it could run: what holds it back only its planner knows.
-    private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current, int? ahead)
+    private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current, HoldReason hold, int? ahead)
     {
         var since = call.Now.WallMs - (long)cells.WaitOf(task, call.Now).TotalMilliseconds;
         if (store.System.Pause.IsOn)
             return Of(task, current, WaitReason.Paused, "Ready, but the cluster is paused after a restore. 'swim cluster resume' continues it.");
-        if (cells.IsPaused) return Of(task, current, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
+        if (hold == HoldReason.WorkflowPaused)
+            return Of(task, current, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
         if (PlannerOf(cells) is var other && other != call.Self)
             return Of(task, current, WaitReason.Planner, $"Ready. Its planner {Name(other)} did not answer, so it is unknown whether it waits for a slot or for votes.", since);
         if (call.IsDiskFull)
             return Of(task, current, WaitReason.NotReady, $"Ready. The disk of its planner {Name(call.Self)} is full. Free some space there.", since);
         if (!duties.IsComplete(cells.Bucket))
             return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(call.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
-        if (planner.WaitsForMemory(cells, task) && memory.WhyWait(cells.Bucket) is { } full)
+        if (planner.Grants.WhyHeld(cells, task) == HoldReason.OwnerMemoryFull && memory.WhyWait(cells.Bucket) is { } full)
             return Of(task, current, WaitReason.Limit, $"Ready; waits for memory. {full}", since);
         if (planner.Claims.Large.IsFullFor(cells))
             return Of(task, current, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", since);

@@ -37,7 +37,6 @@ internal sealed class Planner
     private readonly CellStore _store;
     private readonly RunWriter _writes;
     private readonly TaskEnds _ends;
-    private readonly ClaimGrants _grants;
     private readonly ReplacedResults _flips;
     private readonly ControlFlow _flow;
     private readonly Continuations _continuations;
@@ -60,7 +59,7 @@ internal sealed class Planner
         Majority = new MajorityClaims(call, store, acks, Waiting.Credits, Claims);
         Voter = new MajorityVoter(call, store, clock);
         Renewals = new MajorityRenewals(call, writes, Claims, Majority.IsUndurable);
-        _grants = new ClaimGrants(call, store, writes, Waiting, Claims, Majority, _ends, decisions);
+        Grants = new ClaimGrants(call, store, writes, Waiting, Claims, Majority, _ends, decisions);
         _flips = new ReplacedResults(call, store, writes, Claims, Majority);
         _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
         Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times, decisions);
@@ -76,7 +75,8 @@ internal sealed class Planner
     /// <summary>Where ready tasks wait.</summary>
     public WaitingRoom Waiting { get; }
 
-    /// <summary>The claims it looks after.</summary>
+    public ClaimGrants Grants { get; }
+
     public ClaimBook Claims { get; }
 
     /// <summary>Moves claims with their workers.</summary>
@@ -203,9 +203,6 @@ internal sealed class Planner
         else if (!run.IsReady(task)) Waiting.Leave(self);
     }
 
-    /// <summary>True while the task does not start because an owner's memory is full.</summary>
-    public bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => _grants.WaitsForMemory(cells, task);
-
     /// <summary>The members changed: others may plan what this node planned, and may vote.</summary>
     public void OnPlacement()
     {
@@ -243,7 +240,7 @@ internal sealed class Planner
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
         Waiting.Follow();
-        _grants.Oldest.Wake();
+        Grants.Oldest.Wake();
         var step = Waiting.BeginStep();
         for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
         {
@@ -283,12 +280,12 @@ internal sealed class Planner
     {
         if (next.Task.IsControl)
         {
-            if (_grants.HoldsBack(next.Cells, next.Task)) return;
-            _grants.Oldest.OnStart(next);
+            if (Grants.TryHold(next.Cells, next.Task)) return;
+            Grants.Oldest.OnStart(next);
             _flow.Begin(next.Cells, next.Task, next.Generation);
         }
-        else if (turn is null) _grants.Enqueue(next);
-        else _grants.Claim(next, turn);
+        else if (turn is null) Grants.Enqueue(next);
+        else Grants.Claim(next, turn);
     }
 
     private void Forget(WorkflowDefinition definition, WorkflowId id, int task)
@@ -345,7 +342,7 @@ internal sealed class Planner
     private NextAttempt? After(TimeSpan pause, WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (pause <= TimeSpan.Zero) return new NextAttempt(cells, task, status.Generation, status.Attempt + 1);
-        _grants.Pause(cells, task, pause);
+        Grants.Pause(cells, task, pause);
         return null;
     }
 

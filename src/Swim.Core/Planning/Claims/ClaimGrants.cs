@@ -14,7 +14,6 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
@@ -60,42 +59,33 @@ internal sealed class ClaimGrants(
         waiting.Retries.Add(new TaskRef(cells.Id, task.Index), time, isCritical: task.Scheduling.Priority == Priority.Critical);
     }
 
-    /// <summary>
-    /// True while the task's workflow or the cluster is paused, an owner's memory is full, or a workflow with the same key runs. It
-    /// holds nothing meanwhile, and is looked at again.
-    /// </summary>
-    public bool HoldsBack(WorkflowCells cells, TaskDefinition task)
+    /// <summary>Returns why a ready task may not start. Adds this planner's own reasons to those of <see cref="Holds.Of"/>.</summary>
+    public HoldReason WhyHeld(WorkflowCells cells, TaskDefinition task)
     {
-        if (WaitsForMemory(cells, task))
-        {
-            majority.Forget(cells.Id, task.Index);
-            Pause(cells, task, MemoryPause);
-            Oldest.Await(cells, task);
-            return true;
-        }
+        if (WaitsForMemory(cells, task)) return HoldReason.OwnerMemoryFull;
+        if (cells.IsHaltedByFork || (cells.IsStep && !task.IsReplayed && IsBlockedByMemory(cells.Parent!))) return HoldReason.MethodBlocked;
+        var reason = Holds.Of(cells, task);
+        return reason == HoldReason.None && store.System.Pause.IsOn ? HoldReason.ClusterPaused : reason;
+    }
 
-        if (cells.IsHaltedByFork || (cells.IsStep && !task.IsReplayed && IsBlockedByMemory(cells.Parent!)))
-        {
-            Pause(cells, task, MemoryPause);
-            return true;
-        }
+    /// <summary>If the task may not start, releases its limits, arranges for it to be planned again, and returns true.</summary>
+    public bool TryHold(WorkflowCells cells, TaskDefinition task)
+    {
+        var reason = WhyHeld(cells, task);
+        if (reason == HoldReason.None && !claims.Firm.HoldsBack(cells)) return false;
+        if (reason != HoldReason.MethodBlocked) majority.Forget(cells.Id, task.Index);
 
-        if (cells.HasReusableKey && StartWatch.DoesWork(task) && cells.Predecessor is not null)
-        {
-            majority.Forget(cells.Id, task.Index);
-            Pause(cells, task, PredecessorPause);
-            return true;
-        }
+        if (reason is HoldReason.OwnerMemoryFull or HoldReason.MethodBlocked) Pause(cells, task, MemoryPause);
+        else if (reason == HoldReason.KeyInUse) Pause(cells, task, PredecessorPause);
+        else waiting.Leave(new TaskRef(cells.Id, task.Index));
 
-        if (!cells.IsPaused && !store.System.Pause.IsOn && !claims.Firm.HoldsBack(cells)) return false;
-        waiting.Leave(new TaskRef(cells.Id, task.Index));
-        majority.Forget(cells.Id, task.Index);
-        if (cells.IsPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
+        if (reason == HoldReason.OwnerMemoryFull) Oldest.Await(cells, task);
+        if (reason == HoldReason.WorkflowPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         return true;
     }
 
-    /// <summary>True while an owner's memory is full, and it is not the turn of the task's workflow. Votes are not asked for twice.</summary>
-    public bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => Oldest.HoldsBack(cells, task.Tool) && !cells.CleansUp(task)
+    // A task that was admitted and is collecting votes continues, so that it doesn't have to ask for them twice.
+    private bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => Oldest.HoldsBack(cells, task.Tool) && !cells.CleansUp(task)
         && !(writes.Memory.Overdraft.Has(cells) && majority.Find(cells.Id, task.Index) is not null);
 
     // The steps of a method that is past its share wait only once a decision is due, since the failure of that tells of the cause.
@@ -106,7 +96,7 @@ internal sealed class ClaimGrants(
     private TaskTerms? Admit(NextAttempt next)
     {
         var (cells, task, generation, number) = next;
-        if (HoldsBack(cells, task) || WaitsForLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
+        if (TryHold(cells, task) || WaitsForLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
         var terms = new TaskTerms(cells, task, call.Now);
         if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
         else if (terms.Failure is null && !waiting.Breakers.Lets(terms, number)) WaitForBreaker(terms, number);

@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Runs.Activities;
@@ -17,7 +16,7 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         if (!DerivedRun.Of(cells).IsOpen) return new(default, cells);
         var (found, isPaused) = (new TreeActivity(DueActivity.Waiting, cells), cells.IsPaused);
         found = found.With(cells, nowMs, isPaused);
-        if (found.Due.Activity == RunActivity.Queued && cells.Predecessor is not null) return new(DueActivity.Waiting, cells);
+        if (found.Due.Activity == RunActivity.Queued && Holds.Of(cells) != HoldReason.None) return new(DueActivity.Waiting, cells);
         if (!DerivedRun.Of(cells).Summary!.HasUndos || cells.Run!.Effects is not { } book) return found;
         foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started))
         {
