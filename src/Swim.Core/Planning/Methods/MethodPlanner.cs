@@ -25,6 +25,22 @@ internal sealed class MethodPlanner(
     private readonly StepChildren _children = new(call, store, writes, agenda);
     private readonly BlockedRuns _blocked = new(call, store, offers, agenda);
 
+    private enum NextAction
+    {
+        None,
+        AwaitForcedCancel,
+        YieldKey,
+        CatchUp,
+        RewindOrCancel,
+        AdvanceSteps,
+        Sleep,
+        RequestDecision,
+        RunAttempt,
+        RepeatAttempt,
+        MarkWaiting,
+        Finish,
+    }
+
     /// <summary>Looks at a task of a run. Returns true if it is now to be planned as any other task is.</summary>
     public bool Follow(WorkflowCells root, RunState run, TaskDefinition task)
     {
@@ -37,7 +53,12 @@ internal sealed class MethodPlanner(
         if (root.Lineage is not null && Forks.IsUnreported(root)) writes.Write(Forks.MarkOf(root), CellPayloads.Empty);
         if (root.IsForced && method.HasTaskEnded) WakeChildren(root);
         if (root is { Lineage: null, IsForced: true, HasFork: true, IsHaltedByFork: false }) WakeBranches(root, method);
-        if (!run[task.Index].IsTerminal() && NeedsAttempt(root, method, root.StatusOf(task.Index))) return true;
+
+        var status = root.StatusOf(task.Index);
+        var action = run[task.Index].IsTerminal() ? NextAction.None : ChooseAction(root, method, status);
+        if (action == NextAction.AdvanceSteps) action = AdvanceSteps(root, method, status);
+        if (action == NextAction.RunAttempt) return true;
+        Perform(action, root, method, status);
         method.Asked = null;
         return false;
     }
@@ -100,71 +121,77 @@ internal sealed class MethodPlanner(
         method.Held.Clear();
     }
 
-    private bool NeedsAttempt(WorkflowCells root, MethodRun method, TaskStatus? status)
+    private static NextAction ChooseAction(WorkflowCells root, MethodRun method, TaskStatus? status)
     {
         var journal = method.Journal;
         var isStopped = root.Phase != WorkflowPhase.Active;
-        if (root.IsHaltedByFork)
-        {
-            // Nothing else would wake a child of the lost branch after the forced cancel.
-            agenda.After(ForkPauseMs, root.Id, Agenda.Timer);
-            return false;
-        }
+        if (root.IsHaltedByFork) return NextAction.AwaitForcedCancel;
+        if (root.HasLostKey && isStopped) return NextAction.YieldKey;
+        if (journal.IsBehind) return NextAction.CatchUp;
+        if (root.HasLostKey || status?.State == TaskState.Succeeded) return NextAction.None;
+        if (method.IsRetryPending || (root.IsForced && journal.End is null)) return NextAction.RewindOrCancel;
+        var isUnstarted = journal.Decisions.Count == 0 && method.Chain.Head == journal.Tail;
+        return isUnstarted && !isStopped && !root.Run!.IsReady(method.Task) ? NextAction.None : NextAction.AdvanceSteps;
+    }
 
-        if (root.HasLostKey && isStopped) ends.Cancel(root, method.Task.Index, status, null);
-
-        // Taking a term fetches the entries that are missing.
-        if (journal.IsBehind) proposer.Lead(root);
-        if (root.HasLostKey || journal.IsBehind || status?.State == TaskState.Succeeded) return false;
-        if (method.IsRetryPending || (root.IsForced && journal.End is null))
-        {
-            Intervene(root, method);
-            return false;
-        }
-
-        if (journal.Decisions.Count == 0 && method.Chain.Head == journal.Tail && !isStopped && !root.Run!.IsReady(method.Task)) return false;
-
+    // Starts and stops the children of steps, and takes a term if there is more to do. Returns the action that follows from that.
+    private NextAction AdvanceSteps(WorkflowCells root, MethodRun method, TaskStatus? status)
+    {
+        var journal = method.Journal;
         var work = _children.Follow(root, journal);
         if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
-        var isDue = journal.End is null
-            ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny
-            : work.IsDone;
-        if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail)
+        var isDue = journal.End is null ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny : work.IsDone;
+        if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;
+        if (journal.Decisions.Count == 0 && root.Phase != WorkflowPhase.Active) return NextAction.RewindOrCancel;
+        if (TakeLead(root, journal) is not { } lead) return NextAction.None;
+        if (journal.End is null && MethodStatuses.IsAsking(method, status))
         {
-            if (journal.NextDeadlineMs is { } dueMs) agenda.After(dueMs - journal.AheadMs - call.Now.WallMs, root.Id, Agenda.Timer);
-            return false;
+            var mustRepeat = status is not null && (IsOrphaned(lead, method, status) || _blocked.TryHasten(root, method, status));
+            return mustRepeat ? NextAction.RepeatAttempt : NextAction.RunAttempt;
         }
 
-        // A new term may make further entries firm, which the next look carries out.
+        if (isDue) return journal.End is null ? NextAction.RequestDecision : NextAction.Finish;
+        return MethodStatuses.IsWaiting(method, status) ? NextAction.None : NextAction.MarkWaiting;
+    }
+
+    private void Perform(NextAction action, WorkflowCells root, MethodRun method, TaskStatus? status)
+    {
+        switch (action)
+        {
+            // Nothing else would wake a child of the lost branch after the forced cancellation.
+            case NextAction.AwaitForcedCancel: agenda.After(ForkPauseMs, root.Id, Agenda.Timer); break;
+            // Taking a term fetches the entries that are missing.
+            case NextAction.CatchUp: proposer.Lead(root); break;
+            case NextAction.YieldKey:
+                ends.Cancel(root, method.Task.Index, status, null);
+                if (method.Journal.IsBehind) proposer.Lead(root);
+                break;
+            case NextAction.RewindOrCancel when TakeLead(root, method.Journal) is { } lead:
+                if (method.IsRetryPending) decisions.Rewind(lead);
+                else decisions.CancelWithoutCode(lead);
+                break;
+            case NextAction.Sleep when method.Journal is { NextDeadlineMs: { } dueMs, AheadMs: var aheadMs }:
+                agenda.After(dueMs - aheadMs - call.Now.WallMs, root.Id, Agenda.Timer);
+                break;
+            case NextAction.RequestDecision: _statuses.Ask(root); break;
+            case NextAction.RepeatAttempt: _statuses.Repeat(root, status!); break;
+            case NextAction.MarkWaiting: _statuses.Wait(root); break;
+            case NextAction.Finish when method.Journal.End is { } end: _statuses.End(root, end); break;
+        }
+    }
+
+    // Returns null unless this node can append now. A new term may make more entries firm, which must be carried out first.
+    private Leadership? TakeLead(WorkflowCells root, Journal journal)
+    {
         var tail = journal.Tail;
-        if (proposer.Lead(root) is not { TailSerial: null } lead || lead.Tail != tail) return false;
-        if (journal.Decisions.Count == 0 && isStopped) decisions.CancelWithoutCode(lead);
-        else if (journal.End is null && MethodStatuses.IsAsking(method, status)) return MayGoOn(root, method, lead, status);
-        else if (isDue && journal.End is { } end) _statuses.End(root, end);
-        else if (isDue) _statuses.Ask(root);
-        else if (!MethodStatuses.IsWaiting(method, status)) _statuses.Wait(root);
-        return false;
+        return proposer.Lead(root) is { TailSerial: null } lead && lead.Tail == tail ? lead : null;
     }
 
-    private void Intervene(WorkflowCells root, MethodRun method)
-    {
-        var tail = method.Journal.Tail;
-        if (proposer.Lead(root) is not { TailSerial: null } lead || lead.Tail != tail) return;
-        if (method.IsRetryPending) decisions.Rewind(lead);
-        else decisions.CancelWithoutCode(lead);
-    }
-
-    // Nobody knows any more what an attempt of another term was told, so its answer could not be stored.
-    private bool MayGoOn(WorkflowCells root, MethodRun method, Leadership lead, TaskStatus? status)
-    {
-        if (status is null) return true;
-        var isOrphan = status.State is TaskState.Claimed or TaskState.Running
-            && (method.Asked?.Attempt, method.Asked?.Term) != (ClaimedAttempt.Of(root.Id, method.Task.Index, status), lead.Term)
-            && !HasDied(status.Detail.Executor, status.Detail.ExecutorEpoch);
-        if (!isOrphan && !_blocked.TryHasten(root, method, status)) return true;
-        _statuses.Repeat(root, status);
-        return false;
-    }
+    // The inputs that were sent to an attempt of another term are no longer known, so its answer couldn't be stored.
+    private bool IsOrphaned(Leadership lead, MethodRun method, TaskStatus status) =>
+        status.State is TaskState.Claimed or TaskState.Running
+        && (method.Asked?.Attempt, method.Asked?.Term) != (ClaimedAttempt.Of(lead.Root.Id, method.Task.Index, status), lead.Term)
+        && !HasDied(status.Detail.Executor, status.Detail.ExecutorEpoch);
 
     // Such a loss is counted as usual, or a method that ends its planner's process would do so without a pause.
     private bool HasDied(NodeId executor, ulong epoch) => call.Placement.EpochOf(executor) > epoch || call.Placement.IsDown(executor);
