@@ -13,16 +13,17 @@ internal static class StartupHook
     public static void Initialize()
     {
         if (!OperatingSystem.IsLinux()) return;
-        AppDomain.CurrentDomain.UnhandledException += static (_, _) => ReportCrash();
+        AppDomain.CurrentDomain.UnhandledException += static (_, crash) => ReportCrash(crash?.ExceptionObject);
         Registrations.Add(PosixSignalRegistration.Create(User1, static signal => Start(signal, ExhaustHeap)));
         Registrations.Add(PosixSignalRegistration.Create(User2, static signal => Start(signal, BlockThreadPool)));
     }
 
     // The runtime only prints "Out of memory." The stack is still intact here, and the heap has room again after a moment.
-    private static void ReportCrash()
+    private static void ReportCrash(object? exception)
     {
         Thread.Sleep(TimeSpan.FromSeconds(2));
         Console.WriteLine($"chaos: crash on {Thread.CurrentThread.Name}: {Environment.StackTrace.ReplaceLineEndings("")}");
+        Console.WriteLine(exception);
     }
 
     private static void Start(PosixSignalContext signal, ThreadStart fault)

@@ -1,4 +1,5 @@
 using Swim.Client.Workflows.Escapes;
+using Swim.Node.Hosting;
 
 namespace Swim.Application.Tests.Limits;
 
@@ -18,6 +19,10 @@ internal sealed class FullHeapPool : IThreadPoolWorkItem
         var work = new FullHeapPool();
         work.Execute();
         work.AwaitRuns(1_000);
+        HeapReserve.Replenish();
+        work.FillHeap(10_000);
+        // This fits only because the reserve was freed.
+        GC.KeepAlive(new byte[200_000]);
         foreach (var length in (ReadOnlySpan<int>)[10_000, 100, 1]) work.FillHeap(length);
         work.AwaitRuns(5);
         work._held = null;
