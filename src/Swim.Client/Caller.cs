@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Jobs;
 using Swim.Client.Security;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -224,7 +225,9 @@ internal sealed class Caller : IDisposable
     public Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, SubmissionSpan span, CancellationToken cancel)
     {
         var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, SwimClient.WaitMax.TotalMilliseconds));
-        return CallAsync((invoker, call) => WorkflowsOf(invoker).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel);
+        return CallAsync(
+            (to, call) => WorkflowsOf(to).SubmitWorkflowAsync(to is IAcceptsJobs ? request : request.ToWire(), span.AddTo(call)),
+            wait, cancel);
     }
 
     private TimeSpan TimeOfOneTry(int round, TimeSpan wait) =>

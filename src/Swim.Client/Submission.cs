@@ -39,7 +39,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     private bool IsSealed { get; init; }
 
     /// <summary>With a key and a request of its own: every try must say the same, whatever the caller does meanwhile.</summary>
-    public Submission Sealed(Surroundings surroundings)
+    public Submission Sealed(Surroundings surroundings, bool isInBatch = false)
     {
         ArgumentNullException.ThrowIfNull(Request, "request");
         if (IsSealed) return this;
@@ -48,7 +48,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         var isDrawn = request.IdempotencyKey.Length == 0;
         if (isDrawn && OlderNodes.HasKeyRule(request))
             throw new ArgumentException("IfKeyExists needs an IdempotencyKey. Set the key that it is about.");
-        if (isDrawn) request.IdempotencyKey = surroundings.NewKeyIn(request.Namespace);
+        if (isDrawn) request.IdempotencyKey = surroundings.NewKeyIn(request.Namespace, isInBatch && request.Job is not null);
         if (OlderNodes.HasKeyRule(request) && request.CallId.Length == 0)
         {
             request.CallId = CallIds.Draw(surroundings);

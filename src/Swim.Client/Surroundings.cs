@@ -12,8 +12,6 @@ namespace Swim.Client;
 /// <param name="Nodes">The nodes in the same process; null for none.</param>
 internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNodes? Nodes)
 {
-    private const int DrawsMax = 16;
-
     public static Surroundings None { get; } = new(null, null);
 
     /// <summary>The handlers that the program has registered; null for a client without services.</summary>
@@ -37,13 +35,8 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
     /// <summary>A key that nothing else has.</summary>
     public string NewKey() => NewGuid().ToString("N");
 
-    /// <summary>The same for a workflow. The key decides who plans it.</summary>
-    public string NewKeyIn(string @namespace)
-    {
-        var key = NewKey();
-        for (var draws = 1; draws < DrawsMax && Nodes?.Favours(@namespace, key) == false; draws++) key = NewKey();
-        return key;
-    }
+    /// <inheritdoc cref="ILocalNodes.NewKeyIn"/>
+    public string NewKeyIn(string @namespace, bool isBatchedJob) => Nodes?.NewKeyIn(@namespace, isBatchedJob) ?? NewKey();
 
     public Guid NewGuid() => Nodes?.NewGuid() ?? Guid.NewGuid();
 }
@@ -72,8 +65,8 @@ internal interface ILocalNodes
 
     Guid NewGuid();
 
-    /// <summary>False where a workflow would be served with less work under another key.</summary>
-    bool Favours(string @namespace, string key);
+    /// <summary>Returns a random idempotency key. The key decides where a workflow is stored, so a node may prefer some.</summary>
+    string NewKeyIn(string @namespace, bool isBatchedJob) => NewGuid().ToString("N");
 
     /// <summary>Has that called whenever a member comes, goes or changes. It must return at once. Simulated nodes never call it.</summary>
     void OnMembersChanged(Action react)

@@ -123,7 +123,5 @@ public sealed class OutageTests : IDisposable
             server == address ? invoker : null;
 
         public Guid NewGuid() => Guid.NewGuid();
-
-        public bool Favours(string @namespace, string key) => true;
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
+using Swim.Client.Jobs;
 using Swim.Client.Keys;
 using Swim.V1;
 
@@ -55,7 +56,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         var (part, bytes) = (new List<Submission>(), 0L);
         foreach (var submission in submissions)
         {
-            var size = submission.Request.CalculateSize();
+            var size = submission.Request.Size;
             if (part.Count == EntriesMax || (part.Count > 0 && bytes + size > BytesMax))
             {
                 yield return part;
@@ -130,9 +131,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     {
         try
         {
-            var response = await client.Caller.CallAsync(
-                (to, call) => new V1.Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(request, call), SlowestEntry, cancel)
-                .ConfigureAwait(false);
+            var response = await client.Caller.CallAsync(Send, SlowestEntry, cancel).ConfigureAwait(false);
             return response.Answers;
         }
         catch (SwimException failure)
@@ -140,6 +139,9 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
             if (failure.Code == CallFailure.Unreachable) _givenUp = failure;
             return null;
         }
+
+        AsyncUnaryCall<SubmitWorkflowsResponse> Send(CallInvoker to, CallOptions call) =>
+            new V1.Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(to is IAcceptsJobs ? request : request.ToWire(), call);
     }
 
     private BatchResult? ResultOf(Submission submission, BatchAnswer answer, SubmissionSpan span)

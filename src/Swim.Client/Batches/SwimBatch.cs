@@ -89,7 +89,7 @@ public sealed class SwimBatch
 
     internal void Add(Submission submission)
     {
-        var entry = submission.Sealed(_client.Surroundings);
+        var entry = submission.Sealed(_client.Surroundings, isInBatch: true);
         entry.Request.WaitMs = 0;
         _entries.Add(entry);
     }

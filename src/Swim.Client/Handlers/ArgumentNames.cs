@@ -6,5 +6,7 @@ namespace Swim.Client.Handlers;
 internal sealed record ArgumentNames(JsonSerializerOptions Json, string[] Plain)
 {
     /// <summary>Gets what precedes each value in a JSON object.</summary>
-    public string[] Prefixes { get; } = Array.ConvertAll(Plain, static name => $"\"{JsonEncodedText.Encode(name)}\":");
+    public byte[][] Prefixes { get; } = Array.ConvertAll(Plain, PrefixOf);
+
+    public static byte[] PrefixOf(string name) => [(byte)'"', .. JsonEncodedText.Encode(name).EncodedUtf8Bytes, .. "\":"u8];
 }

@@ -110,7 +110,7 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     {
         try
         {
-            return json.Read(given.GetRawText(), parameter.ParameterType);
+            return json.Read(given, parameter.ParameterType);
         }
         catch (Exception fault) when (fault is JsonException or NotSupportedException)
         {

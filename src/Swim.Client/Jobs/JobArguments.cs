@@ -12,9 +12,9 @@ namespace Swim.Client.Jobs;
 /// <summary>
 /// The values of a job are its input, and its document only refers to them. So no text of a customer is ever read as a reference.
 /// </summary>
-/// <param name="inputJson">An object with a member for each argument.</param>
+/// <param name="input">A JSON object in UTF-8, with a member for each argument.</param>
 /// <param name="members">The names of the task's arguments.</param>
-internal sealed class JobArguments(string inputJson, IReadOnlyList<string> members)
+internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
 {
     // What a node gives to one task.
     private const int BytesMax = 2 << 20;
@@ -27,7 +27,9 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
 
     private static readonly string[] OnlyWhole = [HandlerInputs.WholeValue];
 
-    public string InputJson => inputJson;
+    public byte[] Input => input;
+
+    public string InputJson => field ??= Encoding.UTF8.GetString(input);
 
     /// <summary>Gets the arguments of the task.</summary>
     public JsonObject References
@@ -41,6 +43,8 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
     /// </summary>
     public string? Form { get; private init; }
 
+    private static ReadOnlySpan<byte> WhiteSpace => " \t\r\n"u8;
+
     /// <summary>The argument that holds each input of the handler. Null where the members of a record are the arguments.</summary>
     private string[]? Names { get; init; }
 
@@ -52,7 +56,7 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
             ? OfRecord(call, values[0], json, reserved)
             : ByName(call, values, json);
         // A node would store the job, and fail it only when it is due.
-        if (Encoding.UTF8.GetByteCount(arguments.InputJson) <= BytesMax || LeastBytesOf(arguments.InputJson) <= BytesMax) return arguments;
+        if (arguments.Input.Length <= BytesMax || LeastBytesOf(arguments.Input) <= BytesMax) return arguments;
         throw new ArgumentException(
             $"The arguments of {call.Task.Name} take more than {BytesMax >> 20} MiB as JSON. Pass an ID, and load the rest in the handler.",
             nameof(call));
@@ -72,10 +76,10 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
     }
 
     /// <summary>The input with a further member, which is no argument. Its name must need no escaping.</summary>
-    public string InputWith(string name, JsonNode value)
+    public byte[] InputWith(string name, JsonNode value)
     {
-        var written = InputJson.AsSpan().Trim()[1..^1].Trim();
-        return $"{{{written}{(written.Length > 0 ? "," : "")}\"{name}\":{value.ToJsonString()}}}";
+        var written = input.AsSpan().Trim(WhiteSpace)[1..^1].Trim(WhiteSpace);
+        return [(byte)'{', .. written, .. Encoding.UTF8.GetBytes($"{(written.IsEmpty ? "" : ",")}\"{name}\":{value.ToJsonString()}}}")];
     }
 
     private static bool IsPlain(string name) => name.Length > 0 && name.All(char.IsAsciiLetter);
@@ -85,9 +89,9 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
     private static Wire.Computed MemberOf(string name) => new(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
 
     // A node counts neither white space nor needless escapes.
-    private static long LeastBytesOf(string json)
+    private static long LeastBytesOf(byte[] json)
     {
-        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json), new JsonReaderOptions { MaxDepth = int.MaxValue });
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = int.MaxValue });
         var bytes = 0L;
         while (reader.Read())
         {
@@ -110,17 +114,14 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
     private static JobArguments ByName(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json)
     {
         var names = call.Inputs.NamesIn(json.Options);
-        var input = new StringBuilder("{");
-        var hasTick = false;
+        var written = new List<(byte[], byte[])>(values.Count);
         for (var at = 0; at < values.Count; at++)
         {
-            hasTick |= values[at] == JobCall.Tick;
-            if (values[at] == JobCall.Tick) continue;
-            if (input.Length > 1) input.Append(',');
-            input.Append(names.Prefixes[at]).Append(Write(call, call.Inputs.All[at], values[at], json));
+            if (values[at] != JobCall.Tick) written.Add((names.Prefixes[at], Write(call, call.Inputs.All[at], values[at], json)));
         }
 
-        var arguments = new JobArguments(input.Append('}').ToString(), names.Plain) { Names = names.Plain, Form = hasTick ? null : "" };
+        var hasTick = written.Count < values.Count;
+        var arguments = new JobArguments(ObjectOf(written), names.Plain) { Names = names.Plain, Form = hasTick ? null : "" };
         for (var at = 0; at < values.Count; at++)
         {
             if (values[at] == JobCall.Tick) arguments.References[names.Plain[at]] = Tick;
@@ -129,29 +130,45 @@ internal sealed class JobArguments(string inputJson, IReadOnlyList<string> membe
         return arguments;
     }
 
+    private static byte[] ObjectOf(List<(byte[] Prefix, byte[] Value)> members)
+    {
+        var json = new byte[Math.Max(2, members.Sum(static member => member.Prefix.Length + member.Value.Length + 1) + 1)];
+        var at = 0;
+        foreach (var (prefix, value) in members)
+        {
+            json[at++] = (byte)',';
+            prefix.CopyTo(json, at);
+            value.CopyTo(json, at + prefix.Length);
+            at += prefix.Length + value.Length;
+        }
+
+        (json[0], json[^1]) = ((byte)'{', (byte)'}');
+        return json;
+    }
+
     private static JobArguments OfRecord(HandlerBinding call, object? value, ValueJson json, string? reserved)
     {
         const string Whole = HandlerInputs.WholeValue;
-        if (value == JobCall.Tick) return OfWhole("{}", Tick);
+        if (value == JobCall.Tick) return OfWhole(ObjectOf([]), Tick);
         var input = Write(call, call.Inputs.All[0], value, json);
         return RecordMembers.Of(input, reserved) is { } names
             ? new JobArguments(input, names) { Form = FormOf(names) }
-            : OfWhole($"{{\"{Whole}\":{input}}}", $"$INPUT.{Whole}");
+            : OfWhole(ObjectOf([(ArgumentNames.PrefixOf(Whole), input)]), $"$INPUT.{Whole}");
     }
 
-    private static JobArguments OfWhole(string input, string reference) =>
+    private static JobArguments OfWhole(byte[] input, string reference) =>
         new(input, OnlyWhole) { Names = OnlyWhole, References = new JsonObject { [HandlerInputs.WholeValue] = reference } };
 
     // A name with the separator in it would make the text ambiguous.
     private static string? FormOf(List<string> names) =>
         string.Join(",", names) is { Length: <= FormLengthMax } form && form.AsSpan().Count(',') == names.Count - 1 ? form : null;
 
-    private static string Write(HandlerBinding call, ParameterInfo parameter, object? value, ValueJson json)
+    private static byte[] Write(HandlerBinding call, ParameterInfo parameter, object? value, ValueJson json)
     {
-        string written;
+        byte[] written;
         try
         {
-            written = json.Write(value, parameter.ParameterType);
+            written = json.WriteUtf8(value, parameter.ParameterType);
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {

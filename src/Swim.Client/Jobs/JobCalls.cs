@@ -140,7 +140,7 @@ public static class JobCalls
     /// <summary>Returns the finished request of a job. The callbacks of <c>OnEnqueue</c> run now.</summary>
     internal static Submission Write(SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
     {
-        var job = JobDocument.Write(JobCall.Read(call), options ?? JobOptions.Default, client.Json.ForHandlers, client.Handlers);
+        var job = JobDocument.Encode(JobCall.Read(call), options ?? JobOptions.Default, client.Json.ForHandlers, client.Handlers);
         return client.Surroundings.Hooks.Apply(job, client.Handlers, scope);
     }
 

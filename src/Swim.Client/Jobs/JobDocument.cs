@@ -22,7 +22,6 @@ internal static class JobDocument
     public const int ScheduledAttempts = 8;
 
     private const string WaitId = "delay";
-    private const string KeyMark = "swim-key";
 
     // The time is a member of the input, so that a node reads and keeps one document for all delayed jobs of a handler.
     private const string Due = "swim-due";
@@ -32,8 +31,16 @@ internal static class JobDocument
     private static readonly TimeSpan BackoffMax = TimeSpan.FromDays(1);
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromMinutes(30);
 
-    /// <exception cref="ArgumentException">An option is out of range, or an argument cannot be passed as JSON.</exception>
+    /// <summary>Writes a job as a document, to be stored in the outbox or in a schedule.</summary>
     public static Submission Write(
+        JobCall call, JobOptions options, ValueJson json, HandlerLookup handlers, int usualAttempts = UsualAttempts)
+    {
+        var job = Encode(call, options, json, handlers, usualAttempts);
+        return job with { Request = job.Request.ToWire() };
+    }
+
+    /// <exception cref="ArgumentException">An option is out of range, or an argument cannot be passed as JSON.</exception>
+    public static Submission Encode(
         JobCall call, JobOptions options, ValueJson json, HandlerLookup handlers, int usualAttempts = UsualAttempts)
     {
         var handler = handlers.Find(call.Target);
@@ -50,11 +57,11 @@ internal static class JobDocument
             IsKeyNumeric = options.ConcurrencyKey?.All(char.IsAsciiDigit),
         };
         var template = handler.Templates.Find(shape) ?? handler.Templates.Keep(shape, TemplateOf(handler, arguments, shape));
+        var input = wait is { Value: var due } ? arguments.InputWith(Due, due) : arguments.Input;
         var request = new V1.SubmitWorkflowRequest
         {
-            Document = options.ConcurrencyKey is { } key ? WithKey(template, key) : template,
+            Job = new EncodedJob(template, options.ConcurrencyKey, input),
             Format = "json",
-            InputJson = wait is { Value: var due } ? arguments.InputWith(Due, due) : arguments.InputJson,
             Namespace = options.Namespace,
             IdempotencyKey = options.Key ?? "",
         };
@@ -91,13 +98,6 @@ internal static class JobDocument
         return Spelling.TextOf(document);
     }
 
-    // No text of the application comes after the key.
-    private static string WithKey(string template, string key)
-    {
-        var at = template.LastIndexOf(KeyMark, StringComparison.Ordinal);
-        return string.Concat(template.AsSpan(0, at), Spelling.Escape(Spelling.AsText(key)), template.AsSpan(at + KeyMark.Length));
-    }
-
     private static string ReplaceWarning(string method) =>
         $"KeyRule.Replace doesn't stop a run of {method} that has started, even while it sleeps: the new run waits behind it. "
         + "To stop the old run, call CancelByKeyAsync before you enqueue.";
@@ -112,10 +112,10 @@ internal static class JobDocument
     private static JsonNode? ConcurrencyOf(JobShape shape, JsonObject? ofHandler)
     {
         if (shape.IsKeyNumeric is not { } isNumeric) return ofHandler;
-        var own = new JsonObject { ["key"] = KeyMark };
+        var own = new JsonObject { ["key"] = EncodedJob.KeyPlaceholder };
         if (ofHandler is not null) return new JsonArray(ofHandler, own);
         // A node refuses bare digits, since they could be meant as the limit.
-        return isNumeric ? own : KeyMark;
+        return isNumeric ? own : EncodedJob.KeyPlaceholder;
     }
 
     // A default gives way to the wait that is set.

@@ -17,7 +17,7 @@ internal static class RecordMembers
     private const int OperationSteps = 5;
 
     /// <summary>Gives their names, or null where the value has to go whole.</summary>
-    public static List<string>? Of(string json, string? reserved)
+    public static List<string>? Of(byte[] json, string? reserved)
     {
         using var written = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = int.MaxValue });
         if (written.RootElement.ValueKind != JsonValueKind.Object) return null;

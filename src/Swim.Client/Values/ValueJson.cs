@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using System.Text.Unicode;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Values;
@@ -51,6 +52,8 @@ internal sealed class ValueJson
 
     public UnreadMemberLog Unread { get; }
 
+    private bool KeepsReferences => Options.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
+
     private JsonSerializerOptions Rejecting => field ??= LostData.Rejecting(_plain);
 
     /// <summary>A read-only copy of the options of handlers, with what they need besides.</summary>
@@ -63,13 +66,15 @@ internal sealed class ValueJson
         return json;
     }
 
-    public string Write(object? value, Type type)
+    public string Write(object? value, Type type) => Encoding.UTF8.GetString(WriteUtf8(value, type));
+
+    public byte[] WriteUtf8(object? value, Type type)
     {
         _hasLostData = false;
         var written = JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type));
         // The second pass skips the members that the handler may never read.
         if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, Rejecting);
-        return TextOf(written);
+        return ForNode(written, Options);
     }
 
     /// <summary>Tells whether a value is short as JSON, and is written without code of the application that might fail.</summary>
@@ -85,16 +90,15 @@ internal sealed class ValueJson
     public string TextOf(byte[] written) => TextOf(written, Options);
 
     /// <inheritdoc cref="TextOf(byte[])"/>
-    public static string TextOf(byte[] written, JsonSerializerOptions json) => Encoding.UTF8.GetString(
-        json.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) ? NumberRange.QuoteExtremes(written) : written);
+    public static string TextOf(byte[] written, JsonSerializerOptions json) => Encoding.UTF8.GetString(ForNode(written, json));
 
     public T? Read<T>(string json) => (T?)Read(json, typeof(T));
 
-    public object? Read(string json, Type type)
-    {
-        var keepsReferences = Options.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
-        return JsonSerializer.Deserialize(keepsReferences ? ReferenceOrder.Mend(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
-    }
+    public object? Read(string json, Type type) =>
+        JsonSerializer.Deserialize(KeepsReferences ? ReferenceOrder.Mend(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
+
+    public object? Read(JsonElement json, Type type) =>
+        KeepsReferences ? Read(json.GetRawText(), type) : json.Deserialize(_reading.GetTypeInfo(type));
 
     /// <summary>Describes the members or elements that reading a value of this type fills.</summary>
     public JsonTypeInfo ReadingContractOf(Type type)
@@ -106,12 +110,12 @@ internal sealed class ValueJson
     }
 
     /// <summary>Says why what was written cannot be read back, or gives null. Only a value of a doubtful type is tried.</summary>
-    public string? WhyUnreadable(string json, Type type)
+    public string? WhyUnreadable(byte[] json, Type type)
     {
         var part = _unreadable.GetOrAdd(type, static (type, options) => UnreadableTypes.FindIn(type, options), Options);
         try
         {
-            if (part is not null) Read(json, type);
+            if (part is not null) Read(Encoding.UTF8.GetString(json), type);
             return null;
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
@@ -137,6 +141,13 @@ internal sealed class ValueJson
     {
         Warn(loss);
         _hasLostData = true;
+    }
+
+    // A converter can write raw bytes that aren't UTF-8. Decoding replaces them.
+    private static byte[] ForNode(byte[] written, JsonSerializerOptions json)
+    {
+        if (!Utf8.IsValid(written)) written = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(written));
+        return json.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) ? NumberRange.QuoteExtremes(written) : written;
     }
 
     // These come last, so that the application's converters take precedence.

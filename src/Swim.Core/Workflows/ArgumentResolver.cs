@@ -147,7 +147,7 @@ public static class ArgumentResolver
         {
             if (!ValueTemplate.IsIn(text)) return Spend(JsonValue.Create(text), text.Length);
             Work += text.Length;
-            if (RecentTemplates.Parse(text, out var fault) is not { } template)
+            if (ValueTemplate.Parse(text, out var fault) is not { } template)
                 return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {fault}.");
             if (template.Whole is { } whole) return Insert(ValueOf(whole), depth);
             var filled = template.Fill(reference => ValueOf(reference) is var value && Failure is null ? Spend(value, SizeOf(value)) : null);

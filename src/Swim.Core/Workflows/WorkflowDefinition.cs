@@ -113,6 +113,9 @@ public sealed record WorkflowDefinition(
     /// <summary>All its runs share these.</summary>
     internal Dependents Dependents => field ??= Shared?.Dependents ?? new(this);
 
+    /// <summary>The parameters of the last task, which is the handler of a job or step.</summary>
+    internal JobParameters Parameters => field ??= Shared?.Parameters ?? new(Tasks[^1]);
+
     /// <summary>The ID of a task as the document has it.</summary>
     internal string WrittenIdOf(int task) => (Template?.Tasks[task % Width] ?? Tasks[task]).Id;
 

@@ -104,6 +104,10 @@ internal sealed class EmbeddedNode(
 
     private Func<string> OwnToken => field ??= () => Started!.Parts.Security!.OwnToken;
 
+    // A workflow that is planned where it was submitted saves the messages to its planner and back.
+    private RandomKeys Keys => field ??= new(
+        bucket => Running?.Parts is not { State.MapWhileIdle: { } map } parts || map.HomeOwners(bucket)[0] == parts.Self);
+
     private NodeHost? Running => Started is { Completion.IsCompleted: false } node ? node : null;
 
     /// <summary>Leads a client to this node, then to its seeds. Starts the node if only that tells its address or token.</summary>
@@ -148,13 +152,8 @@ internal sealed class EmbeddedNode(
 
     public Guid NewGuid() => Guid.NewGuid();
 
-    // A workflow that is planned where it was submitted saves the messages to its planner and back.
-    public bool Favours(string @namespace, string key)
-    {
-        if (Running?.Parts is not { State.MapWhileIdle: { } map } parts) return true;
-        var bucket = Buckets.BucketOf(WorkflowId.PlaceOf(RequestText.OrDefault(@namespace), key));
-        return map.HomeOwners(bucket)[0] == parts.Self;
-    }
+    public string NewKeyIn(string @namespace, bool isBatchedJob) =>
+        isBatchedJob ? Keys.NextInBatch(RequestText.OrDefault(@namespace)) : Keys.Next(RequestText.OrDefault(@namespace));
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {

@@ -24,6 +24,10 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
     private const int TextBytesMax = 1 << 20;
     private const int ShortLength = 200;
 
+    // Entries enter the core a window at a time, so that results and other calls don't wait behind a whole batch. After this time the
+    // rest enter at once, or a slow replica would add its timeout to every window.
+    private static readonly TimeSpan PacingMax = TimeSpan.FromMilliseconds(500);
+
     private readonly ApiCall? _caller = ApiCall.Of(context);
 
     public async Task<SubmitWorkflowsResponse> SubmitAsync(SubmitWorkflowsRequest request)
@@ -31,11 +35,17 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         if (request.Entries.Count > EntriesMax)
             throw ApiErrors.Invalid($"The call has {request.Entries.Count} entries; the limit is {EntriesMax}. Split it.");
         var trace = HttpCall.TraceOf(context);
+        using var deadline = new CoreCalls(node).DeadlineOf(context, TimeSpan.Zero);
+        var cancel = deadline?.Token ?? context.CancellationToken;
+        using var pacing = new CancellationTokenSource(node.HasDeadlines ? PacingMax : Timeout.InfiniteTimeSpan);
         var begun = new List<Task<BatchAnswer>>(request.Entries.Count);
         foreach (var entry in request.Entries)
         {
-            begun.Add(AnswerAsync(entry, entry.Traceparent.Length > 0 ? (entry.Traceparent, entry.Tracestate) : trace));
-            if (begun.Count >= node.BatchConcurrency) await begun[^node.BatchConcurrency].ConfigureAwait(false);
+            var own = entry.Traceparent.Length > 0 ? (entry.Traceparent, entry.Tracestate) : trace;
+            begun.Add(_caller is null ? ServeAsync(entry, new DirectContext(own, cancel)) : PassGateAsync(entry, own, _caller));
+            if (begun.Count < node.BatchConcurrency) continue;
+            Task oldest = begun[^node.BatchConcurrency];
+            await oldest.WaitAsync(pacing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         var answers = await Task.WhenAll(begun).ConfigureAwait(false);
@@ -55,34 +65,34 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         if (answer.Error is { } error) error.Message = string.Concat(error.Message.EnumerateRunes().Take(ShortLength));
     }
 
-    private async Task<BatchAnswer> AnswerAsync(BatchEntry entry, (string Parent, string State) trace)
+    private async Task<BatchAnswer> PassGateAsync(BatchEntry entry, (string Parent, string State) trace, ApiCall caller)
     {
         var http = new DefaultHttpContext { RequestAborted = context.CancellationToken };
         http.Request.Headers.TraceParent = trace.Parent;
         http.Request.Headers.TraceState = trace.State;
-        if (_caller is null) return await ServeAsync(entry, http).ConfigureAwait(false);
-        if (node.Gate!.Spend(_caller) is { } limited) return AnswerOf(limited.ToException());
-        http.Connection.RemoteIpAddress = _caller.Http.Connection.RemoteIpAddress;
+        if (node.Gate!.Spend(caller) is { } limited) return AnswerOf(limited.ToException());
+        http.Connection.RemoteIpAddress = caller.Http.Connection.RemoteIpAddress;
         BatchAnswer? answer = null;
-        var rule = _caller.Rule with { Name = nameof(WorkflowsService.SubmitWorkflow) };
-        await node.Gate.InvokeForAsync(_caller, http, rule, async _ => answer = await ServeAsync(entry, http).ConfigureAwait(false))
+        var rule = caller.Rule with { Name = nameof(WorkflowsService.SubmitWorkflow) };
+        var call = new HttpCall(http, http.RequestAborted);
+        await node.Gate.InvokeForAsync(caller, http, rule, async _ => answer = await ServeAsync(entry, call).ConfigureAwait(false))
             .ConfigureAwait(false);
         return answer ?? AnswerOf(http.Features.GetRequiredFeature<ApiCall>().Denied!.ToException());
     }
 
-    private async Task<BatchAnswer> ServeAsync(BatchEntry entry, HttpContext http)
+    private async Task<BatchAnswer> ServeAsync(BatchEntry entry, ServerCallContext call)
     {
         try
         {
             var request = entry.Request ?? throw ApiErrors.Invalid("The entry has no request.");
             if (request.WaitMs != 0) throw ApiErrors.Invalid("wait_ms must be 0 in a batch: wait with GetWorkflow.");
-            var submitted = await service.SubmitWorkflow(request, new HttpCall(http, http.RequestAborted)).ConfigureAwait(false);
+            var submitted = await service.SubmitWorkflow(request, call).ConfigureAwait(false);
             return new BatchAnswer { Submitted = submitted };
         }
         catch (RpcException refusal)
         {
             // The audit trail reads it there.
-            http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
+            (call as HttpCall)?.Http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
             return AnswerOf(refusal);
         }
     }
@@ -90,7 +100,8 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
     private BatchAnswer AnswerOf(RpcException refusal)
     {
         var error = Error.Parser.ParseFrom(refusal.Trailers.GetValueBytes(ApiErrors.Trailer));
-        if (context is HttpCall { NamesSettings: true }) error.Message = SettingNames.InPlaceOfFlags(error.Message);
+        if (context is HttpCall { NamesSettings: true } or DirectContext { NamesSettings: true })
+            error.Message = SettingNames.InPlaceOfFlags(error.Message);
         return new BatchAnswer { Error = error, Status = (int)refusal.StatusCode };
     }
 }

@@ -25,6 +25,10 @@ internal sealed class ReadingRoom(MemoryShares shares)
         return Math.Min(JsonSize.InMemory(Encoding.UTF8.GetBytes(text)), (2L * text.Length) + (2L * valuesMax * JsonSize.OfValue));
     });
 
+    /// <summary>Returns the memory that is needed to check a JSON value.</summary>
+    public static long BytesFor(ReadOnlySpan<byte> json) =>
+        Copies * Math.Min(JsonSize.InMemory(json), (2L * json.Length) + (2L * DocumentLimits.JsonNodesMax * JsonSize.OfValue));
+
     /// <summary>Why so many bytes never find room; null where they do.</summary>
     public string? WhyNever(long bytes) => bytes <= shares.OfWork ? null
         : $"Checking this document and its input takes about {MemoryShares.Text(bytes)}, and this node allows "

@@ -14,7 +14,7 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
 
     /// <summary>Returns a feature of the request behind any kind of call. A direct call has none.</summary>
     public static T? FeatureOf<T>(ServerCallContext any)
-        where T : class => any is IDirectCall ? null : (any is HttpCall call ? call.Http : any.GetHttpContext()).Features.Get<T>();
+        where T : class => any is DirectContext ? null : (any is HttpCall call ? call.Http : any.GetHttpContext()).Features.Get<T>();
 
     protected override string MethodCore => context.Request.Path;
 
@@ -39,7 +39,7 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
     /// <summary>The headers of W3C Trace Context, of any kind of call; empty where one is missing.</summary>
     public static (string Parent, string State) TraceOf(ServerCallContext context)
     {
-        if (context is IDirectCall direct) return direct.Trace;
+        if (context is DirectContext direct) return direct.Trace;
         var headers = (context is HttpCall call ? call.Http : context.GetHttpContext()).Request.Headers;
         return (headers.TraceParent.ToString(), headers.TraceState.ToString());
     }

@@ -65,10 +65,10 @@ internal sealed class CoreCalls(IApiNode node)
     private static bool MayHaveLargeAnswer(Command command) =>
         command is GetCommand or InputCommand or LogsCommand or ListStepsCommand or ReadJournalCommand;
 
-    // The token of a direct call does all of this already.
-    private CancellationTokenSource? DeadlineOf(ServerCallContext context, TimeSpan wait)
+    /// <summary>Limits a call by a deadline and by the node's shutdown. Returns null if its own token already does that.</summary>
+    public CancellationTokenSource? DeadlineOf(ServerCallContext context, TimeSpan wait)
     {
-        if (context is IDirectCall) return null;
+        if (context is DirectContext) return null;
         var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
         if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
         return deadline;

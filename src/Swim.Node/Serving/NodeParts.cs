@@ -77,7 +77,7 @@ internal sealed record NodeParts(
 
     public ClusterSight Sight => new(Membership.Members, State.Pools);
 
-    public int BatchConcurrency => int.MaxValue;
+    public int BatchConcurrency => 128;
 
     public bool HasJoined => Membership.IsReady;
 

@@ -50,8 +50,6 @@ internal sealed class ReadDocuments
     private readonly ConcurrentDictionary<Key, Entry> _known = new();
     private int _length;
 
-    public KeylessTexts Keyless { get; } = new();
-
     /// <summary>Null where it has to be read.</summary>
     public ReadDocument? Find(WorkflowSource source, RunInput input, ClusterSight sight) =>
         EntryOf(source, input.IsGiven, sight) is { } entry && entry.Questions.AreAnsweredAlikeBy(input) ? entry.Read : null;

@@ -1,7 +1,9 @@
 using Grpc.Core;
+using Swim.Client.Jobs;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Reading;
+using Swim.Core.Workflows.Sharing;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
@@ -38,8 +40,11 @@ internal sealed class WorkflowCompiler(IApiNode node)
     /// Gives the same bytes and refusals as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext)"/>, from one reading for all
     /// that differ only in labels and a concurrency key. The definition that was read may have placeholders for these.
     /// </summary>
-    public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context) =>
-        await TryShareAsync(request, context).ConfigureAwait(false) ?? await CompileAsync(request, context).ConfigureAwait(false);
+    public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    {
+        var shared = request.Job is { } job ? TryShareJobAsync(job, request, context) : TryShareDocumentAsync(request, context);
+        return await shared.ConfigureAwait(false) ?? await CompileAsync(request.ToWire(), context).ConfigureAwait(false);
+    }
 
     /// <summary>With the submission's labels and consistency, and only with tools that its caller may use.</summary>
     public async ValueTask<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
@@ -102,33 +107,46 @@ internal sealed class WorkflowCompiler(IApiNode node)
 
     private static RunInput InputOf(DocumentNode? parsed) => new(parsed is not null, parsed?.ToJsonNode());
 
-    private static DocumentNode? Parse(string json, string field)
-    {
-        if (json.Length == 0) return null;
-        return JsonDocumentReader.ReadText(json).TryGet(out var root, out var error)
-            ? root
-            : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
-    }
+    private static DocumentNode? Parse(string json, string field) =>
+        json.Length == 0 ? null : RootOf(JsonDocumentReader.ReadText(json), field);
+
+    private static DocumentNode RootOf(DocumentReading reading, string field) =>
+        reading.TryGet(out var root, out var error) ? root : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
 
     private static CompiledWorkflow WithinLimit(CompiledWorkflow compiled) =>
         CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
             ? throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString())
             : compiled;
 
-    // This gives null if the submission has to be compiled as it was written.
-    private async ValueTask<CompiledWorkflow?> TryShareAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    private async ValueTask<CompiledWorkflow?> TryShareJobAsync(EncodedJob job, SubmitWorkflowRequest request, ServerCallContext context)
+    {
+        if (job.Template.Length > SmallLength || (job.ConcurrencyKey is { } key && !VaryingParts.IsLiteral(key))) return null;
+        using var room = job.Input.Length <= SmallLength
+            ? null
+            : await EnterAsync(ReadingRoom.BytesFor(job.Input), context.CancellationToken).ConfigureAwait(false);
+        var input = RootOf(JsonDocumentReader.Read(job.Input), InputField);
+        return await TryFillAsync(job.Template, job.ConcurrencyKey, input, request, context).ConfigureAwait(false);
+    }
+
+    private async ValueTask<CompiledWorkflow?> TryShareDocumentAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
         if (request.Consistency.Length > 0 || source.Length > ReadDocuments.LengthMax) return null;
-        var cancel = context.CancellationToken;
-        using var room = await EnterIfLargeAsync(source, cancel).ConfigureAwait(false);
+        using var room = await EnterIfLargeAsync(source, context.CancellationToken).ConfigureAwait(false);
         var input = Parse(source.InputJson, InputField);
-        var (document, key) = node.Documents.Keyless.Split(source.Document, source.Format);
-        if (key is not null) source = new WorkflowSource(document, source.Format, source.Included, source.InputJson);
+        var (template, key) = KeylessTexts.Split(source.Document, source.Format);
+        return await TryFillAsync(template, key, input, request, context).ConfigureAwait(false);
+    }
+
+    // Returns null if the submission has to be compiled as it was written.
+    private async ValueTask<CompiledWorkflow?> TryFillAsync(
+        string template, string? key, DocumentNode? input, SubmitWorkflowRequest request, ServerCallContext context)
+    {
+        var source = new WorkflowSource(template, request.Format, request.Documents, InputJson: "");
         var read = node.Documents.Find(source, input, node.Sight);
         try
         {
-            read ??= await ReadAsync(source, InputOf(input), cancel).ConfigureAwait(false);
+            read ??= await ReadAsync(source, InputOf(input), context.CancellationToken).ConfigureAwait(false);
         }
         catch (RpcException) when (key is not null)
         {
@@ -163,13 +181,12 @@ internal sealed class WorkflowCompiler(IApiNode node)
 
     private string[] WarningsOf(ReadDocument read) => read.Warnings ??= [.. _pools.Warnings(read.Definition)];
 
-    private ValueTask<IDisposable> EnterAsync(IEnumerable<string> texts, CancellationToken cancel)
-    {
-        var bytes = ReadingRoom.BytesFor(texts);
-        return node.Reading.WhyNever(bytes) is { } why
-            ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, why)
-            : node.Reading.EnterAsync(bytes, cancel);
-    }
+    private ValueTask<IDisposable> EnterAsync(IEnumerable<string> texts, CancellationToken cancel) =>
+        EnterAsync(ReadingRoom.BytesFor(texts), cancel);
+
+    private ValueTask<IDisposable> EnterAsync(long bytes, CancellationToken cancel) => node.Reading.WhyNever(bytes) is { } why
+        ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, why)
+        : node.Reading.EnterAsync(bytes, cancel);
 
     private static RpcException Refuse(IReadOnlyList<DocumentError> errors)
     {

@@ -88,8 +88,6 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
         return new V1.GetMembersResponse { Cluster = Cluster, Members = { members } };
     }
 
-    public bool Favours(string @namespace, string key) => true;
-
     public Guid NewGuid()
     {
         var (seed, number) = ((ulong)_test.Seed, (ulong)Interlocked.Increment(ref _guids));

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -77,7 +78,8 @@ public sealed class ParameterTests
     public async Task A_dictionary_goes_whole_only_where_a_node_could_not_resolve_its_members()
     {
         await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Carrier<Dictionary<string, bool>>>());
-        var most = Enumerable.Range(11_500, 50).Last(static count => RecordMembers.Of(Json(MapOf(count)), null) is not null);
+        var most = Enumerable.Range(11_500, 50)
+            .Last(static count => RecordMembers.Of(Encoding.UTF8.GetBytes(Json(MapOf(count))), null) is not null);
         var (largest, beyond) = (MapOf(most), MapOf(most + 1));
         var arguments = beyond.Keys.ToDictionary(static key => key, JobArguments.ReferenceTo);
 

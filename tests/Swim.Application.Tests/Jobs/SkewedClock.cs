@@ -29,6 +29,4 @@ internal sealed class SkewedClock(ILocalNodes nodes, TimeSpan skew) : TimeProvid
         nodes.InvokerOf(server, options, closed);
 
     public Guid NewGuid() => nodes.NewGuid();
-
-    public bool Favours(string @namespace, string key) => true;
 }

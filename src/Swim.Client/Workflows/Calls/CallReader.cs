@@ -43,7 +43,7 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
             if (type.GetGenericTypeDefinition() == typeof(Flow<,>)) throw new ArgumentException("Give the flow its input as a third argument.");
         }
 
-        var input = arguments is null ? "{}" : json.Write(arguments, arguments.GetType());
+        var input = arguments is null ? [.. "{}"u8] : json.WriteUtf8(arguments, arguments.GetType());
         var names = RecordMembers.Of(input, StepDocument.Extra)
             ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");
         var task = handlers.Find(tool)?.Settings.Renamed(tool, [])
@@ -56,7 +56,8 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentNullException.ThrowIfNull(flow);
-        var arguments = new JobArguments($"{{\"{StepDocument.FlowInput}\":{json.Write(input, typeof(TIn))}}}", []);
+        byte[] written = [(byte)'{', .. ArgumentNames.PrefixOf(StepDocument.FlowInput), .. json.WriteUtf8(input, typeof(TIn)), (byte)'}'];
+        var arguments = new JobArguments(written, []);
         return new StepCall(new SwimTaskAttribute(name), null, arguments, undo is null ? null : ReadUndo(undo)) { WriteFlow = Write };
 
         string Write(StepOptions step)

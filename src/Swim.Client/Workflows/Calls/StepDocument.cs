@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
@@ -30,7 +31,8 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         task.With("compensate", call.Undo is { } undo ? Write(undo) : null);
         var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = new JsonArray(task), ["output"] = Output }
             .With("timeout", call.Task.IsWorkflow && options.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
-        return (Spelling.TextOf(document), _extra.Count == 0 ? call.Arguments.InputJson : call.Arguments.InputWith(Extra, _extra));
+        var input = _extra.Count == 0 ? call.Arguments.Input : call.Arguments.InputWith(Extra, _extra);
+        return (Spelling.TextOf(document), Encoding.UTF8.GetString(input));
     }
 
     private JsonObject OfWorkflow()

@@ -14,7 +14,7 @@ namespace Swim.Core.Planning.Claims;
 /// The arguments of an attempt, or why they cannot be made. Each secret stands as its name behind a mark that occurs nowhere else in
 /// them, so no inserted value can pass for one.
 /// </summary>
-internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure, string SecretMark = "")
+internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFailure? Failure, string SecretMark = "")
 {
     /// <summary>With the results that have won by now.</summary>
     public static CallArguments Of(WorkflowCells cells, TaskDefinition task, int generation, int attempt) =>
@@ -53,9 +53,20 @@ internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure,
 
     private static CallArguments Of(ValueScope scope, string mark = "")
     {
+        if (FromInput(scope) is { } stored) return new(stored, null, mark);
         var values = new FlowValues { SecretMark = mark };
         var json = CanonicalJson.Write(values.Arguments(scope));
         return values is { HasSecrets: true, Failure: null, SecretMark: "" } ? Of(scope, MarkFor(json)) : new(json, values.Failure, mark);
+    }
+
+    private static ReadOnlyMemory<byte>? FromInput(ValueScope scope)
+    {
+        var (cells, definition) = (scope.Cells, scope.Cells.Definition!);
+        if (definition is not { Kind: not WorkflowKind.Graph, Group: null or { Kind: GroupKind.Run } }) return null;
+        if (scope.Task != definition.Tasks.Count - 1 || !definition.Parameters.AreInputMembers) return null;
+        if (cells.Input is not { } input) return null;
+        cells.Home!.Budget.Spend(input.Length);
+        return definition.Parameters.ArgumentsIn(input);
     }
 
     private static string MarkFor(byte[] json) => Enumerable.Range(0, json.Length)

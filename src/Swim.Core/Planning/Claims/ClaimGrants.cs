@@ -230,7 +230,7 @@ internal sealed class ClaimGrants(
         // Its result could not be stored, so it is not to have its effect.
         var arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
             && !cells.IsStep
-            ? new CallArguments([], full)
+            ? new CallArguments(default, full)
             : CallArguments.Of(cells, task, generation, number);
         if (arguments.Failure == FlowCodes.NotHereYet && cells.IsUndo && call.Now.WallMs - cells.Created.PhysicalMs > FlowCodes.LostAfterMs)
             arguments = arguments with { Failure = FlowCodes.UndoWithoutValues };

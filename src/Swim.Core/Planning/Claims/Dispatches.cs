@@ -20,7 +20,7 @@ internal static class Dispatches
         var task = cells.Definition!.Tasks[attempt.Task];
         var key = EffectWriter.KeyOf(cells, attempt);
         var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && call.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
-        var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Into(task.Tool, arguments.Json, TraceOf(cells)) : arguments.Json;
+        var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Into(task.Tool, arguments.Json.ToArray(), TraceOf(cells)) : arguments.Json;
         return new Dispatch(attempt, call.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
         {
             TaskName = task.Id,

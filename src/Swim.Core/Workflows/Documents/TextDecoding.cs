@@ -54,7 +54,9 @@ public static class TextDecoding
     /// <summary>Moves a place on from byte <paramref name="from"/> to <paramref name="to"/>.</summary>
     internal static void Count(ReadOnlySpan<byte> utf8, int from, int to, ref int line, ref int column)
     {
-        for (var at = from; at < to; at++)
+        var plain = utf8[from..to].IndexOfAnyExceptInRange((byte)' ', (byte)'~') is >= 0 and var found ? found : to - from;
+        column += plain;
+        for (var at = from + plain; at < to; at++)
         {
             var unit = utf8[at];
             if (unit is (byte)'\n' or (byte)'\r') (line, column) = (unit == '\n' && at > 0 && utf8[at - 1] == '\r' ? line : line + 1, 1);

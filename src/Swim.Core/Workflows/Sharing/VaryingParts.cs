@@ -44,7 +44,8 @@ internal struct VaryingParts
         return parts;
     }
 
-    private static bool IsLiteral(ReadOnlySpan<char> key) =>
+    /// <summary>True for a key that can replace the placeholder as it is.</summary>
+    public static bool IsLiteral(ReadOnlySpan<char> key) =>
         key.Length is > 0 and <= SchedulingReader.KeyLengthMax && !key.Contains('$') && !key.Contains("{{", StringComparison.Ordinal);
 
     private static bool NextMember(ref Utf8JsonReader reader) => reader.Read() && reader.TokenType == JsonTokenType.PropertyName;

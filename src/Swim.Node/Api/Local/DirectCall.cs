@@ -12,35 +12,14 @@ namespace Swim.Node.Api.Local;
 /// deadlines. The caller sees the same errors as from a <see cref="LocalCall"/>.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
-internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options) : ServerCallContext, IDirectCall
+internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options)
 {
     private static readonly Action<object?> CancelCall = static call => ((DirectCall)call!)._ending.Cancel();
 
     private readonly CancellationTokenSource _ending = new();
-    private readonly CancellationToken _caller = options.CancellationToken;
 
-    public (string Parent, string State) Trace =>
-        (RequestHeaders.GetValue(TraceHeaders.ParentName) ?? "", RequestHeaders.GetValue(TraceHeaders.StateName) ?? "");
-
-    protected override string MethodCore => route;
-
-    protected override string HostCore => "";
-
-    protected override string PeerCore => "";
-
-    protected override DateTime DeadlineCore { get; } = options.Deadline ?? DateTime.MaxValue;
-
-    protected override Metadata RequestHeadersCore { get; } = options.Headers ?? Metadata.Empty;
-
-    protected override CancellationToken CancellationTokenCore => _ending.Token;
-
-    protected override Metadata ResponseTrailersCore => field ??= [];
-
-    protected override Status StatusCore { get; set; }
-
-    protected override WriteOptions? WriteOptionsCore { get; set; }
-
-    protected override AuthContext AuthContextCore => new(null, []);
+    /// <summary>Gets the size of the request. A large one isn't checked on the caller's thread, which may run a user interface.</summary>
+    public long Size { get; init; }
 
     /// <summary>Tells whether a request is small, and would arrive unchanged. Half of a surrogate pair would not.</summary>
     public static bool CanCarry(IMessage request)
@@ -63,23 +42,21 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
             CancelCall,
             this);
 
-    protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => Task.CompletedTask;
-
-    protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options) =>
-        throw new NotSupportedException("No service here calls another one.");
-
     private async Task<TResponse> RunAsync<TRequest, TResponse>(UnaryServerMethod<TRequest, TResponse> serve, TRequest request, int waitMs)
         where TRequest : class
         where TResponse : class
     {
-        using var byCaller = _caller.UnsafeRegister(CancelCall, this);
+        using var byCaller = options.CancellationToken.UnsafeRegister(CancelCall, this);
         using var byClient = invoker.Closed.UnsafeRegister(CancelCall, this);
         using var byNode = invoker.Node.Stopping.UnsafeRegister(CancelCall, this);
         var endsAtDeadline = StartTimer(waitMs);
         var status = StatusCode.OK;
         try
         {
-            var answer = await serve(request, this).ConfigureAwait(false);
+            if (Size > LocalCall.SmallBytes) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            var trace = (options.Headers?.GetValue(TraceHeaders.ParentName) ?? "", options.Headers?.GetValue(TraceHeaders.StateName) ?? "");
+            var context = new DirectContext(trace, _ending.Token) { NamesSettings = invoker.IsInApplication };
+            var answer = await serve(request, context).ConfigureAwait(false);
             // A submission that waits for the end answers even if that wait was cut short.
             return Interruption(endsAtDeadline) is { } interruption ? throw interruption : answer;
         }
@@ -100,7 +77,7 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
     private bool StartTimer(int waitMs)
     {
         if (!invoker.Node.HasDeadlines) return false;
-        var left = Deadline - DateTime.UtcNow;
+        var left = (options.Deadline ?? DateTime.MaxValue) - DateTime.UtcNow;
         var most = CoreCalls.Patience + TimeSpan.FromMilliseconds(Math.Max(0, waitMs));
         _ending.CancelAfter(new TimeSpan(Math.Clamp(left.Ticks, 0, most.Ticks)));
         return left <= most;
@@ -109,7 +86,8 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
     private RpcException? Interruption(bool endsAtDeadline)
     {
         if (!_ending.IsCancellationRequested) return null;
-        if (_caller.IsCancellationRequested || invoker.Closed.IsCancellationRequested) return new(Status.DefaultCancelled);
+        if (options.CancellationToken.IsCancellationRequested || invoker.Closed.IsCancellationRequested)
+            return new(Status.DefaultCancelled);
         return endsAtDeadline && !invoker.Node.Stopping.IsCancellationRequested ? new(new Status(StatusCode.DeadlineExceeded, "")) : null;
     }
 

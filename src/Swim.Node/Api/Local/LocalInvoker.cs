@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Swim.Client.Jobs;
 using Swim.Node.Grpc;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
@@ -10,12 +11,9 @@ namespace Swim.Node.Api.Local;
 /// <summary>Lets a gRPC client call the services of a node in its own process, without a socket.</summary>
 /// <param name="node">Whose services.</param>
 /// <param name="closed">Ends the calls that are under way.</param>
-internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : CallInvoker
+internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : CallInvoker, IAcceptsJobs
 {
     public static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
-
-    private UnaryServerMethod<V1.SubmitWorkflowRequest, V1.SubmitWorkflowResponse>? _submit;
-    private UnaryServerMethod<V1.GetWorkflowRequest, V1.Workflow>? _get;
 
     public IApiNode Node => node;
 
@@ -30,9 +28,11 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     /// <summary>True where messages are to name settings, and not the options of <c>swim node</c>.</summary>
     public bool IsInApplication { get; init; } = true;
 
+    private WorkflowsService Workflows => field ??= new(node);
+
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        (AsyncUnaryCall<TResponse>?)CallDirectly(method, options, request) ?? CallWithCopy<TResponse>(method, options, (IMessage)request);
+        (AsyncUnaryCall<TResponse>?)CallDirectly(method, options, request) ?? CallWithCopy<TResponse>(method, options, ToWire(request));
 
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
@@ -56,17 +56,19 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
 
-    // Every job makes these two calls, so they take the shortest way.
+    // Every job makes these calls, so they take the shortest way.
     private IDisposable? CallDirectly<TRequest, TResponse>(
         Method<TRequest, TResponse> method, CallOptions options, object request) => request switch
         {
             _ when node.Gate is not null => null,
             V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.CanCarry(submit) =>
-                new DirectCall(this, method.FullName, options)
-                    .Start(_submit ??= new WorkflowsService(node).SubmitWorkflow, submit, submit.WaitMs),
+                new DirectCall(this, method.FullName, options) { Size = submit.Size }
+                    .Start(Workflows.SubmitWorkflow, submit, submit.WaitMs),
+            V1.SubmitWorkflowsRequest batch when batch.Entries.All(DirectCall.CanCarry) =>
+                new DirectCall(this, method.FullName, options) { Size = batch.Entries.Sum(static entry => entry.Request?.Size ?? 0L) }
+                    .Start(Workflows.SubmitWorkflows, batch, waitMs: 0),
             V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.CanCarry(get) =>
-                new DirectCall(this, method.FullName, options)
-                    .Start(_get ??= new WorkflowsService(node).GetWorkflow, get, get.WaitMs),
+                new DirectCall(this, method.FullName, options).Start(Workflows.GetWorkflow, get, get.WaitMs),
             _ => null,
         };
 
@@ -87,6 +89,13 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
 
     private LocalCall CallOf(IMethod method, CallOptions options) =>
         new(node, method, options, closed) { OnEnded = OnEnded, Visitor = Visitor, IsInApplication = IsInApplication };
+
+    private static IMessage ToWire(object request) => request switch
+    {
+        V1.SubmitWorkflowRequest submit => submit.ToWire(),
+        V1.SubmitWorkflowsRequest batch => batch.ToWire(),
+        _ => (IMessage)request,
+    };
 
     private static NotSupportedException NotUsed(IMethod method) => new($"The client does not call {method.Name} in this way.");
 

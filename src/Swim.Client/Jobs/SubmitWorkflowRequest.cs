@@ -1,0 +1,24 @@
+using Swim.Client.Jobs;
+
+namespace Swim.V1;
+
+/// <content>Carries a job within the process.</content>
+public sealed partial class SubmitWorkflowRequest
+{
+    /// <summary>Gets the job that takes the place of the document and the input, or null. It is neither serialized nor cloned.</summary>
+    internal EncodedJob? Job { get; init; }
+
+    /// <summary>Gets the approximate size of <see cref="ToWire"/>, in bytes.</summary>
+    internal int Size => CalculateSize() + (Job?.Size ?? 0);
+
+    /// <summary>Returns an equivalent request that can leave the process.</summary>
+    internal SubmitWorkflowRequest ToWire() => Job is null ? this : new(this) { Document = Job.Document, InputJson = Job.InputJson };
+}
+
+/// <content>Carries jobs within the process.</content>
+public sealed partial class SubmitWorkflowsRequest
+{
+    /// <inheritdoc cref="SubmitWorkflowRequest.ToWire"/>
+    internal SubmitWorkflowsRequest ToWire() =>
+        new() { Entries = { Entries.Select(static entry => new BatchEntry(entry) { Request = entry.Request?.ToWire() }) } };
+}

@@ -1,0 +1,79 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>
+/// The parameters of a handler whose arguments are the input's members of the same names, as in every job and step that a client writes.
+/// The stored input is canonical JSON, so its bytes are the arguments, and no reference needs resolving.
+/// </summary>
+internal sealed class JobParameters
+{
+    private static readonly JsonReaderOptions Options = new() { MaxDepth = DocumentLimits.DepthMax };
+
+    // In canonical order. Null if an argument is anything else.
+    private readonly byte[][]? _names;
+
+    public JobParameters(TaskDefinition task)
+    {
+        if (task.Need.IsForWorker && task.Arguments.All(static argument => RefersToMember(argument.Value, argument.Key)))
+            _names = [.. task.Arguments.Select(static argument => argument.Key).Order(Utf8Order.Instance).Select(Encoding.UTF8.GetBytes)];
+    }
+
+    public bool AreInputMembers => _names is { Length: > 0 };
+
+    /// <summary>
+    /// Returns the input without the members that aren't arguments, such as a due time. Returns null if the input doesn't fit, in which
+    /// case resolving the references gives the error.
+    /// </summary>
+    public ReadOnlyMemory<byte>? ArgumentsIn(ReadOnlyMemory<byte> input)
+    {
+        if (input.Length > WorkflowLimits.ArgumentsBytesMax) return null;
+        try
+        {
+            if (Select(input.Span, into: null) is not { } members) return null;
+            if (members == _names!.Length) return input;
+            var arguments = CanonicalBuffer.Rent();
+            arguments.Open('{');
+            Select(input.Span, arguments);
+            arguments.Close('}');
+            return arguments.Finish();
+        }
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    // Clients use an expression for any name that has more than letters.
+    private static bool RefersToMember(JsonNode? argument, string name) =>
+        argument is JsonValue value && value.TryGetValue(out string? text) && ValueTemplate.Parse(text, out _)?.Whole switch
+        {
+            { IsInput: true, Steps: [var member] } => member == name,
+            { Task: [Variables.Formula, .. var formula] } => !name.AsSpan().ContainsAny('\\', '\'') && formula == $"$INPUT['{name}']",
+            _ => false,
+        };
+
+    // Returns the number of the input's members, or null if it lacks an argument.
+    private int? Select(ReadOnlySpan<byte> input, CanonicalBuffer? into)
+    {
+        var reader = new Utf8JsonReader(input, Options);
+        var (members, found) = (0, 0);
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return null;
+        for (; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; members++)
+        {
+            var start = (int)reader.TokenStartIndex;
+            var isArgument = found < _names!.Length && reader.ValueTextEquals(_names[found]);
+            reader.Skip();
+            if (!isArgument) continue;
+            found++;
+            into?.Item();
+            into?.Raw(input[start..(int)reader.BytesConsumed]);
+        }
+
+        return found == _names!.Length && !reader.Read() ? members : null;
+    }
+}

@@ -1,0 +1,40 @@
+using Grpc.Core;
+
+namespace Swim.Node.Calls;
+
+/// <summary>
+/// The context of a call that has no HTTP request and needs no access check: a call within the process, or an entry of a batch. Its token
+/// already covers the deadline and the node's shutdown.
+/// </summary>
+internal sealed class DirectContext((string Parent, string State) trace, CancellationToken cancellation) : ServerCallContext
+{
+    public (string Parent, string State) Trace => trace;
+
+    /// <summary>True if messages should name an application's settings instead of the options of <c>swim node</c>.</summary>
+    public bool NamesSettings { get; init; }
+
+    protected override string MethodCore => "";
+
+    protected override string HostCore => "";
+
+    protected override string PeerCore => "";
+
+    protected override DateTime DeadlineCore => DateTime.MaxValue;
+
+    protected override Metadata RequestHeadersCore => Metadata.Empty;
+
+    protected override CancellationToken CancellationTokenCore => cancellation;
+
+    protected override Metadata ResponseTrailersCore => field ??= [];
+
+    protected override Status StatusCore { get; set; }
+
+    protected override WriteOptions? WriteOptionsCore { get; set; }
+
+    protected override AuthContext AuthContextCore => new(null, []);
+
+    protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => Task.CompletedTask;
+
+    protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options) =>
+        throw new NotSupportedException("No service here calls another one.");
+}

@@ -1,0 +1,57 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Swim.Core.Primitives;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Generates idempotency keys for submissions that have none. A key decides the workflow's bucket. It is thread-safe.</summary>
+/// <param name="isPreferred">Tells whether this node wants new workflows in a bucket.</param>
+internal sealed class RandomKeys(Predicate<int> isPreferred)
+{
+    private const int DrawsMax = 16;
+    private const int KeysPerBucketMax = 16;
+
+    // The supply grows with its use, so small batches don't pay for a large one.
+    private const int Growth = 8;
+
+    private readonly Lock _lock = new();
+    private Guid[] _supply = [];
+    private string _namespace = "";
+    private int _next;
+
+    public string Next(string @namespace)
+    {
+        var key = Guid.NewGuid().ToString("N");
+        for (var draws = 1; draws < DrawsMax && !IsPreferred(@namespace, key); draws++) key = Guid.NewGuid().ToString("N");
+        return key;
+    }
+
+    /// <summary>
+    /// Returns random keys in the order of their buckets. Consecutive jobs then share log frames, pushes and acknowledgments, which are
+    /// all per bucket, and the buckets still fill evenly.
+    /// </summary>
+    public string NextInBatch(string @namespace)
+    {
+        lock (_lock)
+        {
+            if (@namespace != _namespace) Refill(@namespace, Growth);
+            else if (_next == _supply.Length) Refill(@namespace, Math.Min(_supply.Length * Growth, Buckets.Count * KeysPerBucketMax));
+            string key;
+            do key = _supply[_next++].ToString("N");
+            while (_next < _supply.Length && !IsPreferred(@namespace, key));
+            return key;
+        }
+    }
+
+    private bool IsPreferred(string @namespace, string key) => isPreferred(Buckets.BucketOf(WorkflowId.PlaceOf(@namespace, key)));
+
+    private void Refill(string @namespace, int count)
+    {
+        var keys = new Guid[count];
+        RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(keys.AsSpan()));
+        // A process rarely uses up its last supply, so always starting at the first bucket would crowd the low ones.
+        var start = WorkflowId.PlaceOf(@namespace, keys[0].ToString("N"));
+        Array.Sort(Array.ConvertAll(keys, key => unchecked(WorkflowId.PlaceOf(@namespace, key.ToString("N")) - start)), keys);
+        (_supply, _namespace, _next) = (keys, @namespace, 0);
+    }
+}
