@@ -171,7 +171,7 @@ internal sealed class Proposer(
         else
         {
             lead.Stage = LeadershipStage.Opening;
-            method.Doubt();
+            method.Invalidate();
             Write(lead, method.Chain.Head, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
         }
     }

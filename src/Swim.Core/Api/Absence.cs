@@ -15,17 +15,17 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
     {
         var placement = call.Placement;
         var homes = placement.Map.HomeOwners(relay.Command.Bucket).ToArray();
-        var missing = Array.FindAll(homes, home => !relay.Strangers.Contains(home));
+        var missing = Array.FindAll(homes, home => !relay.NotFoundBy.Contains(home));
         if (2 * missing.Length < homes.Length) return unknown;
-        var haveAllAnswered = placement.ActingOwners(relay.Command.Bucket).All(relay.Strangers.Contains) && missing.All(placement.IsDown);
+        var haveAllAnswered = placement.ActingOwners(relay.Command.Bucket).All(relay.NotFoundBy.Contains) && missing.All(placement.IsDown);
         if (!haveAllAnswered || missing.Length == 0 || call.IsDiskFull) return null;
 
         var hasOwnerAnswered = missing.Length < homes.Length;
         if (unknown.Code == "TASK_NOT_FOUND") return unknown;
         // Whoever has an ID knows that the workflow was stored. An owner that may have worked alone is awaited, and none is left out.
-        if (relay is { IsOfClient: true, Command: not (FindCommand or ScheduleCommand) })
+        if (relay is { IsFromClient: true, Command: not (FindCommand or ScheduleCommand) })
             return hasOwnerAnswered && missing.All(copied.IsStoppedAndCopied) ? CannotTell(missing[0]) : null;
-        if (relay.IsOfClient && call.Settings.StrictLookups) return CannotTell(missing[0]);
+        if (relay.IsFromClient && call.Settings.StrictLookups) return CannotTell(missing[0]);
         return missing.Where(owner => !IsDispensable(owner, hasOwnerAnswered)).ToList() is [var needed, ..] ? CannotTell(needed) : unknown;
     }
 

@@ -7,8 +7,8 @@ using Swim.Core.Replication;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Passes each command of this node to the owners of its bucket in turn, which may include this node, until one answers. Every command is
-/// answered exactly once, at the latest with a refusal when its time is up.
+/// Forwards each command to the owners of its bucket, which may include this node, one after another until one answers. Every command gets
+/// exactly one reply, which is a rejection if it times out.
 /// </summary>
 internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence absence)
 {
@@ -48,7 +48,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         return true;
     }
 
-    /// <summary>For a part of this core, which goes on with the answer as it would with an input.</summary>
+    /// <summary>Forwards a command from another component of this core. The callback runs on behalf of the same workflow.</summary>
     public void AskForPart(BucketCommand command, Action<Reply> then)
     {
         var subject = store.InHand.Subject;
@@ -60,21 +60,19 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         });
     }
 
-    /// <summary>An owner answered.</summary>
     public void OnAnswer(NodeId from, ForwardAnswer answer)
     {
         if (!_relays.TryGetValue(answer.Request, out var relay)) return;
         relay.OnAnswered(from, answer.Reply);
         if (MayBeOutdated(relay, answer.Reply)) relay.AwaitOverdue((Refused)answer.Reply);
         else if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
-        else if (CountUnknown(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
+        else if (CountNotFound(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
         else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
         else if (IsLastResort(relay, from)) Finish(relay, AsLastResort(answer.Reply));
         else if (relay.Asked == from && relay.HasNext) AskNext(relay);
         else if (relay.Asked == from) relay.IsRefused = true;
     }
 
-    /// <summary>Time has passed.</summary>
     public void Tend()
     {
         foreach (var relay in _relays.Values.OrderBy(static relay => relay.Request).ToList())
@@ -82,7 +80,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
             var timeout = call.Settings.CommandTimeout + relay.Command.OwnTime + relay.Command.TransferTime;
             if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, (relay.Command.IsRead ? relay.Denial : null) ?? Unreachable);
             else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
-            else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay) || AwaitsDownOwner(relay)) AskNext(relay);
+            else if (call.Now.Since(relay.AskedTicks) >= ReplyTimeout(relay) || AwaitsDownOwner(relay)) AskNext(relay);
         }
     }
 
@@ -91,7 +89,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     // The key may have been used again, which an owner that has yet to answer would know.
     private bool MayBeOutdated(Relay relay, Reply reply) =>
-        relay.IsOfClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay);
+        relay.IsFromClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay);
 
     private Refused? WhyNot(BucketCommand command, int level)
     {
@@ -117,14 +115,14 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private void Begin(BucketCommand command, Action<Reply> answer, bool isFromClient = false, bool mayServeInTurn = false)
     {
-        // This node has the tasks that an owner may then leave out.
+        // This node has the caller's previous view, so the owner can omit unchanged tasks.
         if (command is GetCommand { Seen: not null, Page: null } get) command = get with { TakesChanges = true };
         var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
         AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks)
         {
             Owners = OwnersOf(command),
-            IsOfApi = mayServeInTurn,
-            IsOfClient = isFromClient,
+            MayServeInTurn = mayServeInTurn,
+            IsFromClient = isFromClient,
         });
     }
 
@@ -134,13 +132,13 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         relay.Answer(reply);
     }
 
-    private TimeSpan AnswerWithin(Relay relay)
+    private TimeSpan ReplyTimeout(Relay relay)
     {
         var settings = call.Settings;
         if (relay is { IsRefused: true, Denial: null }) return settings.ForwardTimeout;
-        // Where no owner answered, all have much to do, and being asked again and again would add to that.
+        // If no owner answered, all may be overloaded, so back off exponentially.
         var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8));
-        // An owner that alone has an ended workflow waits for its copies before it shows it.
+        // An owner with the only copy of a finished workflow replicates it before it replies.
         if (relay.Command is GetCommand get) return timeout + get.Wait + (relay.Denial is null ? TimeSpan.Zero : settings.AckTimeout);
         // An owner that is up may be waiting for acknowledgements.
         var transfer = relay.Command.TransferTime < TransferWaitMax ? relay.Command.TransferTime : TransferWaitMax;
@@ -161,10 +159,10 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         relay.IsRefused = false;
         relay.Asked = relay.Owners[relay.Next++];
         relay.AskedTicks = call.Now.Ticks;
-        call.Send(relay.Asked.Value, new Forward(relay.Request, relay.Command), relay.IsOfApi);
+        call.Send(relay.Asked.Value, new Forward(relay.Request, relay.Command), relay.MayServeInTurn);
     }
 
-    // While its disk is full others act for this node, and it is the last that is asked.
+    // While this node's disk is full, other nodes stand in for it, so it is asked last.
     private NodeId[] OwnersOf(BucketCommand command)
     {
         var owners = call.Placement.ActingOwners(command.Bucket);
@@ -183,23 +181,23 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private bool HaveAllAnswered(Relay relay) => (relay.IsAnswered || AwaitsDownOwner(relay)) && relay.Overdue.All(call.Placement.IsDown);
 
-    private Refused? CountUnknown(Relay relay, NodeId from, Reply reply)
+    private Refused? CountNotFound(Relay relay, NodeId from, Reply reply)
     {
         if (reply is not Refused { Reason: RefusalReason.NotFound } unknown || relay.Denial?.Code == WorkflowFinder.Collected) return null;
-        relay.Strangers.Add(from);
+        relay.NotFoundBy.Add(from);
         var verdict = absence.Judge(relay, unknown);
-        if (verdict != unknown || !relay.IsOfClient) return verdict;
+        if (verdict != unknown || !relay.IsFromClient) return verdict;
         if (unknown.Code == "TASK_NOT_FOUND") return verdict;
 
-        // Just after a partition, a single owner or a former stand-in may have it.
-        if (!relay.IsOnItsWay && !IsHandingOver(relay.Command)) relay.Denial = verdict;
+        // Just after a partition, only one owner or a former stand-in may have the workflow, so the remaining owners are asked too.
+        if (!relay.IsReplicating && !IsHandingOver(relay.Command)) relay.Denial = verdict;
         return null;
     }
 
     // An owner that is only slow may still carry out a change, so none is denied before that owner has answered or is down.
     private void DenyIfDue(Relay relay)
     {
-        var isLate = relay.Command.IsRead && call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay);
+        var isLate = relay.Command.IsRead && call.Now.Since(relay.AskedTicks) >= ReplyTimeout(relay);
         if (HaveAllAnswered(relay) || isLate) Finish(relay, relay.Denial!);
     }
 

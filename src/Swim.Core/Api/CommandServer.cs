@@ -6,8 +6,8 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Takes the commands that are passed to this node as an owner. Refuses or keeps those that it cannot serve now, and gives the others to
-/// <paramref name="serve"/>, which returns the reply, or null and sends it later.
+/// Receives the commands that are forwarded to this node as an owner, and rejects or defers those that it can't serve now. The others go to
+/// <paramref name="serve"/>, which returns the reply, or null if it replies later.
 /// </summary>
 internal sealed class CommandServer(
     ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Offenders offenders, SealedCommands history,
@@ -18,7 +18,7 @@ internal sealed class CommandServer(
     public void OnForward(Origin asker, BucketCommand command) =>
         asker.Answer(call, readiness.IsStrangerTo(asker.Node) ? OwnerRefusals.NotYet : Serve(asker, command));
 
-    /// <summary>The node became ready: what waited for it goes on.</summary>
+    /// <summary>Serves the commands that were deferred until the node was ready.</summary>
     public void OnReady()
     {
         (var deferred, _deferred) = (_deferred, []);
@@ -31,7 +31,7 @@ internal sealed class CommandServer(
         var id = command.Subject.Id;
         using var holding = store.InHand.Take(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
         if (offenders.WhyNot(command, id) is { } setAside) return setAside;
-        // Also by a node that is not ready: that may be the reason.
+        // A node that isn't ready still explains, because that may be why the task waits.
         if (command is ExplainCommand) return serve(asker, command);
         if (readiness is { HasState: true, IsClockOff: true } && !command.IsRead) return readiness.Clock.Refusal;
         if (!readiness.HasState || (!readiness.IsReady && !command.IsRead))
@@ -40,7 +40,7 @@ internal sealed class CommandServer(
             return null;
         }
 
-        // It does not know yet what the former owners know: neither what there is nor who has a key.
+        // Until the bucket is copied from its former owners, this node can't tell which workflows exist or which keys are taken.
         if (initialSync.IsUnderWay(command.Bucket)) return OwnerRefusals.NotYet;
         offenders.Delete(command, id);
         return serve(asker, command);

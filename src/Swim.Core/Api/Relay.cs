@@ -3,23 +3,23 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
-/// <summary>A command on its way from owner to owner.</summary>
+/// <summary>The state of one forwarded command.</summary>
 internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> Answer, long BegunTicks)
 {
     public required NodeId[] Owners { get; set; }
 
-    /// <summary>False where a part of this core asks.</summary>
-    public bool IsOfClient { get; init; }
+    /// <summary>False if a component of this core sent the command.</summary>
+    public bool IsFromClient { get; init; }
 
-    /// <summary>True where it comes straight from the API, so that it need not wait for the disk if this node serves it.</summary>
-    public bool IsOfApi { get; init; }
+    /// <summary>True if this node, as an owner, may serve the command without first waiting for the log.</summary>
+    public bool MayServeInTurn { get; init; }
 
     /// <summary>The index of the owner to ask next.</summary>
     public int Next { get; set; }
 
     public bool HasNext => Next < Owners.Length;
 
-    /// <summary>How often all owners were asked in vain.</summary>
+    /// <summary>How many passes over all owners have timed out.</summary>
     public int Rounds { get; set; }
 
     public NodeId? Asked { get; set; }
@@ -29,10 +29,10 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
     /// <summary>True where the last owner has refused.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>The owners that do not know what it is about.</summary>
-    public SortedSet<NodeId> Strangers => field ??= [];
+    /// <summary>The owners that have answered "not found".</summary>
+    public SortedSet<NodeId> NotFoundBy => field ??= [];
 
-    /// <summary>The answer of most owners that it does not exist. It stands unless another owner of this round knows better.</summary>
+    /// <summary>The provisional "not found" reply. It becomes final unless another owner in this round has the workflow.</summary>
     public Refused? Denial { get; set; }
 
     /// <summary>True once the owner that was asked last has answered.</summary>
@@ -42,18 +42,18 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
     public SortedSet<NodeId> Overdue => field ??= [];
 
     /// <summary>True where an owner has a part of the workflow, which therefore exists.</summary>
-    public bool IsOnItsWay { get; private set; }
+    public bool IsReplicating { get; private set; }
 
     public void OnAnswered(NodeId owner, Reply reply)
     {
         if (reply is not Refused refusal) return;
         IsAnswered |= owner == Asked;
         Overdue.Remove(owner);
-        IsOnItsWay |= refusal.Code == "INCOMPLETE";
-        if (IsOnItsWay) Denial = null;
+        IsReplicating |= refusal.Code == "INCOMPLETE";
+        if (IsReplicating) Denial = null;
     }
 
-    /// <summary>Asks no further owner. The refusal stands unless one that has yet to answer knows better.</summary>
+    /// <summary>Stops asking more owners. The rejection becomes final unless an overdue owner has the workflow.</summary>
     public void AwaitOverdue(Refused refusal)
     {
         Denial = refusal;

@@ -13,7 +13,7 @@ namespace Swim.Core.Api;
 internal sealed class Submissions(
     ReplicaCall call, CellStore store, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, CommandRelay relay)
 {
-    /// <summary>Where this node takes no new work.</summary>
+    /// <summary>Identifies the buckets in which this node accepts no new work.</summary>
     public required WriterCap Cap { get; init; }
 
     public required Backlog Backlog { get; init; }
@@ -30,7 +30,7 @@ internal sealed class Submissions(
     {
         var isReusable = received.Terms?.IsReusable == true;
         var submit = isReusable ? Keys.Resolve(received) : received;
-        // A repeated call finds what it has stored, and changes nothing.
+        // A retried call skips the key's rule, because it finds the workflow that its first try stored.
         if (isReusable && HolderOf(submit) is null && Keys.TryAnswer(asker, submit, out var unserved)) return unserved;
         var isPlain = submit.Key.Length > 0 && !isReusable;
         if (WhyNot(submit) is { } refusal) return refusal;
@@ -52,7 +52,7 @@ internal sealed class Submissions(
         return waits.Add(waits.For(asker, store.Find(submit.Id)!, submit.Ack) with { Existing = isKnown && isPlain });
     }
 
-    // The sentence is fixed: see OldTexts.
+    // Don't reword this message: OldTexts depends on it.
     private static Refused KeyTaken(WorkflowId holder) => new(
         RefusalReason.AlreadyExists, "KEY_TAKEN",
         $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.")

@@ -6,10 +6,10 @@ using Swim.Core.Replication.Push;
 
 namespace Swim.Core.Api;
 
-/// <summary>A submission that waits until what it wrote is durable enough, at the latest until <paramref name="Deadline"/>.</summary>
+/// <summary>A command that waits until its writes reach <paramref name="Level"/>, or until its deadline.</summary>
 internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writes, AckLevel Level, bool Existing, long Deadline)
 {
-    /// <summary>The answer where it is no submission that waits.</summary>
+    /// <summary>The reply for a command other than a submission.</summary>
     public Reply? Done { get; init; }
 
     /// <summary>True where the write is the workflow's tombstone.</summary>
@@ -28,19 +28,18 @@ internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writ
 }
 
 /// <summary>
-/// Answers each submission once: at the level that it asked for, or when its time is up with what was reached. Kept by workflow, since a burst has
-/// tens of thousands of them, and each ack concerns a few.
+/// Answers each submission once: at the requested durability level, or on timeout with the level that it reached. Waits are indexed by
+/// workflow, because a burst has tens of thousands and each acknowledgment affects only a few.
 /// </summary>
 internal sealed class SubmitWaits(ReplicaCall call, CellStore store, ReplicationAcks acks)
 {
     private readonly WaitsByWorkflow<SubmitWait> _waits = new();
 
-    /// <summary>Workflows that somebody waits for.</summary>
     public int Count => _waits.Count;
 
     public bool Has(WorkflowId workflow) => _waits.Of(workflow) is not null;
 
-    /// <summary>A wait for all that was written of the workflow so far; at its own level, unless another is named.</summary>
+    /// <summary>Creates a wait for the workflow's writes so far. The level defaults to that of its submission.</summary>
     public SubmitWait For(Origin asker, WorkflowCells cells, AckLevel? level = null) => new(
         asker, cells.Id, [.. cells.LastWrites], (level ?? cells.Submission!.Ack).OrDefault(), false,
         call.Now.After(call.Settings.AckTimeout));
@@ -54,7 +53,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         return new SubmitWait(asker, id, [write], AckLevel.K, false, call.Now.After(call.Settings.AckTimeout)) { IsDeletion = true };
     }
 
-    /// <summary>Answers at once where its writes have spread already, else later. Gives null: there is no reply left to send.</summary>
+    /// <summary>Replies as soon as the writes are durable enough. Always returns null, so that the caller sends no reply.</summary>
     public Reply? Add(SubmitWait wait)
     {
         wait.SetAsideBefore = store.SetAsideCount;
@@ -62,7 +61,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         return null;
     }
 
-    /// <summary>The workflow changed, or spread further.</summary>
+    /// <summary>Answers the workflow's waits that are satisfied or have timed out.</summary>
     public void Review(WorkflowId workflow)
     {
         if (_waits.Of(workflow) is not { } waits) return;
@@ -70,16 +69,14 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         if (waits.Count == 0) _waits.Remove(workflow);
     }
 
-    /// <summary>The workflows of a bucket that somebody waits for.</summary>
     public List<WorkflowId> InBucket(int bucket) => _waits.InBucket(bucket);
 
-    /// <summary>Time has passed.</summary>
     public void Tend()
     {
         foreach (var workflow in _waits.All()) Review(workflow);
     }
 
-    /// <summary>The bucket is about to be dropped, which every home owner holds.</summary>
+    /// <summary>Answers all waits in a bucket. A bucket is dropped only after every home owner has a copy.</summary>
     public void OnDrop(int bucket)
     {
         foreach (var workflow in _waits.InBucket(bucket))
@@ -92,7 +89,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
     private bool TryAnswer(SubmitWait wait)
     {
         var bucket = Buckets.BucketOf(wait.Id.Place);
-        // What was collected meanwhile every owner had.
+        // A workflow is garbage-collected only after every owner has stored it.
         var isCollected = !wait.IsDeletion && store.Find(bucket)?.Forgotten.Find(wait.Id) is not null;
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
         if (level < wait.Level && call.Now.Ticks < wait.Deadline && !acks.LacksOnlyDownOwners(bucket, wait.Writes)) return false;

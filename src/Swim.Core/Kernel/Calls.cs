@@ -10,7 +10,7 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>The number with which each command begins. A number is never used again for another one.</summary>
+/// <summary>The type tag that starts an encoded command. Never reuse a number.</summary>
 internal enum CommandType : byte
 {
     Submit = 1,
@@ -43,7 +43,7 @@ internal enum CommandType : byte
     DiscardSignal = 28,
 }
 
-/// <summary>The same for replies.</summary>
+/// <summary>The type tag that starts an encoded reply. Never reuse a number.</summary>
 internal enum ReplyType : byte
 {
     Submitted = 1,
@@ -75,7 +75,7 @@ internal enum ReplyType : byte
     StepPage = 27,
 }
 
-/// <summary>The table of commands and replies: the type and the bytes of each, and which part of an owner serves a command.</summary>
+/// <summary>Maps each command and reply to its tag and encoding, and each command to the component that serves it.</summary>
 internal static class Calls
 {
     private static readonly List<(Type Class, Serving<BucketCommand> Serve)> Servers = [];
@@ -146,7 +146,7 @@ internal static class Calls
 
     public static WireTable<ReplyType, Reply> Replies { get; } = new();
 
-    /// <summary>Gives the reply; null where the part sends it later.</summary>
+    /// <summary>Returns the reply, or null if the component sends it later.</summary>
     public static Reply? Serve(CommandParts api, Origin asker, BucketCommand command)
     {
         foreach (var (type, serve) in Servers)

@@ -10,7 +10,7 @@ using Swim.Core.Sealing.Search;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>Makes the parts that pass commands on and those that serve them, and gives each its inputs.</summary>
+/// <summary>Creates the components that forward and serve commands, and routes inputs to them.</summary>
 internal sealed class CommandParts
 {
     private readonly ReplicaCall _call;
@@ -101,7 +101,7 @@ internal sealed class CommandParts
         else Relay.OnCommand(commandId, (BucketCommand)command);
     }
 
-    /// <summary>Takes a message about commands, and passes over any other.</summary>
+    /// <summary>Handles a message about commands, and ignores any other.</summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
         switch (message)
@@ -136,7 +136,7 @@ internal sealed class CommandParts
     /// <summary>True while a command waits for the workflow.</summary>
     public bool Awaits(WorkflowId workflow) => Gets.Has(workflow) || _submitWaits.Has(workflow);
 
-    /// <summary>Workflows changed, or spread further: answers whoever waited for that.</summary>
+    /// <summary>Answers the commands that were waiting for these workflows to change or replicate.</summary>
     public void Review(IEnumerable<WorkflowId> changed)
     {
         foreach (var workflow in changed)
@@ -166,7 +166,7 @@ internal sealed class CommandParts
         _submitWaits.OnDrop(bucket);
     }
 
-    /// <summary>Time has passed. While the disk is full, no write is confirmed.</summary>
+    /// <summary>Runs periodic work. While the disk is full, no write is acknowledged.</summary>
     public void Tend()
     {
         if (!_call.IsDiskFull) _submitWaits.Tend();

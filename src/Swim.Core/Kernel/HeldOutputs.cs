@@ -3,27 +3,26 @@ using Swim.Core.Contract;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Holds outputs until the log position they depend on is durable, and gives them back in order. Every output of a persisting
-/// core passes here, also one of a call that persisted nothing: it may tell of something appended a moment earlier.
+/// Holds outputs until the log position that they depend on is durable, and releases them in order. The outputs of a turn that wrote
+/// nothing are held too, because they may reveal an earlier write that isn't durable yet.
 /// </summary>
 public sealed class HeldOutputs
 {
     private readonly Queue<(long Position, Output Output)> _held = new();
-    private long _durable;
 
     /// <summary>How many outputs wait.</summary>
     public int Count => _held.Count;
 
     /// <summary>The highest position known to be durable.</summary>
-    public long Durable => _durable;
+    public long Durable { get; private set; }
 
     /// <summary>Takes an output that may leave once <paramref name="position"/> is durable. Positions never go down.</summary>
     public void Hold(long position, Output output) => _held.Enqueue((position, output));
 
     /// <summary>Everything up to <paramref name="position"/> is durable now.</summary>
-    public void OnPersisted(long position) => _durable = Math.Max(_durable, position);
+    public void OnPersisted(long position) => Durable = Math.Max(Durable, position);
 
-    /// <summary>Takes out all that <paramref name="isWithdrawn"/> is true of, in order, whatever is durable: it does not leave.</summary>
+    /// <summary>Removes and returns the matching outputs in order, whether or not they are durable.</summary>
     public List<Output> Withdraw(Predicate<Output> isWithdrawn)
     {
         var withdrawn = new List<Output>();
@@ -41,7 +40,7 @@ public sealed class HeldOutputs
     public bool TryRelease(out Output? output)
     {
         output = null;
-        if (!_held.TryPeek(out var next) || next.Position > _durable) return false;
+        if (!_held.TryPeek(out var next) || next.Position > Durable) return false;
         output = _held.Dequeue().Output;
         return true;
     }

@@ -17,8 +17,8 @@ using Swim.Core.Sealing;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Takes the state core through a turn: gives each input to the part that it is for, then plans what has changed, and ends with a record.
-/// Design: docs/internals/state.md.
+/// Runs a turn of the state core: routes each input to its component, plans the workflows that changed, and writes a log record. Design:
+/// docs/internals/state.md.
 /// </summary>
 internal sealed class ReplicaInputs(ReplicaParts parts)
 {
@@ -26,7 +26,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(100);
 
-    // Nobody takes the place of a node that is silent for less.
+    // No other node takes over during a shorter pause, so no repair is needed after it.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(2);
 
     private static readonly Refused NotJoined =
@@ -46,10 +46,10 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     {
         _store.EndReadingHistory();
 
-        // What the log has brought is planned in steps, once the node has its duties.
+        // Recovered workflows are planned in steps later, once the node knows which buckets it plans.
         _store.TakeChanged([]);
         SetTick(now, outbox);
-        TellOfSystem(outbox);
+        PublishClusterChanges(outbox);
     }
 
     public void OnPlacement(Now now, Placement placement, Outbox outbox)
@@ -82,10 +82,10 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (!ListensTo(from)) return;
         Begin(now, outbox);
         Take(from, message);
-        GoOnOrEnd();
+        AfterInput();
     }
 
-    /// <summary>Gives a message to its part, within a turn. One about a sealed workflow comes here again when that is in memory.</summary>
+    /// <summary>Routes a message within a turn. A message about an archived workflow is delivered again once that is loaded.</summary>
     public void Take(NodeId from, PeerMessage message)
     {
         if (_store.History.All.Count > 0 && WaitsForPacks(from, message)) return;
@@ -95,11 +95,11 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
     }
 
-    /// <summary>Also while the disk is full, when only reads go on.</summary>
+    /// <summary>Handles a finished job on history files. Also called while the disk is full, because reads continue.</summary>
     public void OnHistoryDone(Now now, HistoryDone done, Outbox outbox)
     {
         Begin(now, outbox);
-        // Room for what comes is made first: whoever waited needs it to stay for this turn.
+        // Evict first, so that the newly loaded workflows stay in memory for the rest of this turn.
         _replicator.Loads.Tend();
         _replicator.Jobs.OnDone(done);
         if (!_call.IsDiskFull) End();
@@ -115,7 +115,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
         Begin(now, outbox);
         parts.Commands.OnCommand(commandId, command);
-        GoOnOrEnd();
+        AfterInput();
     }
 
     public void EndTurn(Now now, Outbox outbox)
@@ -124,7 +124,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         End();
     }
 
-    // A timer of the planner only asks for a call.
+    // The planner's timer needs no handler, because every turn ends with planning.
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {
         if (timer == Tick) SetTick(now, outbox);
@@ -138,7 +138,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         End();
     }
 
-    /// <summary>False before this node takes part, and for a node that was removed and has not begun anew.</summary>
+    /// <summary>False until this node has joined, and for a sender that was removed and hasn't rejoined.</summary>
     public bool ListensTo(NodeId node) => _call.Placement is not null && !IsRemoved(node);
 
     public void Begin(Now now, Outbox outbox)
@@ -160,11 +160,11 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         _store.Budget.Renew();
         HasOpenTurn = false;
         _call.IsTimerTurn = false;
-        TellOfSystem(_call.Outbox);
-        parts.Planner.Waiting.Tell();
+        PublishClusterChanges(_call.Outbox);
+        parts.Planner.Waiting.EndTurn();
     }
 
-    // The monotonic clock stands still while the machine sleeps. A step that was followed is no absence.
+    // The monotonic clock stops while the machine sleeps, so the wall clock counts too, less any known clock step.
     private TimeSpan SinceLastInput(Now now)
     {
         var last = _call.Now;
@@ -172,7 +172,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         return new TimeSpan(Math.Max(now.Ticks - last.Ticks, sleptMs * Now.TicksPerMs));
     }
 
-    private void GoOnOrEnd()
+    private void AfterInput()
     {
         HasOpenTurn = true;
         parts.Commands.Relay.DeliverLocal(parts.Commands.Server);
@@ -198,7 +198,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         _changed.SortOnce();
         parts.Commands.Review(_changed);
         parts.Commands.Backups.Checks.Review();
-        parts.Due.RestIfTight();
+        parts.Due.TrimIfMemoryIsLow();
     }
 
     private void Tend()
@@ -215,7 +215,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         parts.History.Tend();
     }
 
-    // A heartbeat must not wait for the sake of one of its attempts: the next one finds that workflow in memory.
+    // One archived workflow must not delay a whole heartbeat. It is loaded in the background, in time for a later heartbeat.
     private bool WaitsForPacks(NodeId from, PeerMessage message)
     {
         if (message is not (AttemptsRunning or AttemptsHeld or TermAsks)) return _replicator.Arrivals.HoldsBack(from, message, WorkflowsOf(message));
@@ -224,7 +224,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         return false;
     }
 
-    // Frames and commands are looked at where they come in.
+    // The handlers of frames and commands load archived workflows themselves.
     private static IEnumerable<WorkflowId> WorkflowsOf(PeerMessage message) => message switch
     {
         AttemptEnded ended => [ended.Attempt.Workflow],
@@ -240,13 +240,13 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     private bool IsRemoved(NodeId node) => _store.System.Removals.Find(node) is { } removal
         && _call.Placement.Find(node) is { } member && (member.Epoch <= removal.Epoch || member.State == MemberState.Left);
 
-    private void TellOfSystem(Outbox outbox)
+    private void PublishClusterChanges(Outbox outbox)
     {
         var (level, removals) = (_store.System.Level, _store.System.Removals);
         if (level.Refresh(_store))
         {
             outbox.Add(new LevelRaised(level.Value));
-            // Workflows that came before it may be this node's to plan, where the first owner cannot read them.
+            // This node may now have to plan stored workflows that their first owner can't read.
             if (_call.Placement is not null) parts.Due.AddAll();
         }
 

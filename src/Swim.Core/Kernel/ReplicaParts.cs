@@ -33,7 +33,7 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
         Inputs = new ReplicaInputs(this);
         Store.Commons.Offenders.UnionWith(settings.Offenders);
         Store.Opened = OnOpened;
-        Store.Merging = Displaced.Foresee;
+        Store.Merging = Displaced.BeforeMerge;
     }
 
     public ReplicaCall Call { get; }

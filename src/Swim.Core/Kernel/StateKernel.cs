@@ -25,16 +25,15 @@ namespace Swim.Core.Kernel;
 /// </remarks>
 public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore scheduler)
 {
-    private Placement? _told;
+    private Placement? _schedulerPlacement;
 
-    private readonly Outbox _ofReplica = new();
-    private readonly Outbox _ofScheduler = new();
+    private readonly Outbox _replicaOutbox = new();
+    private readonly Outbox _schedulerOutbox = new();
     private readonly HeldOutputs _held = new();
     private readonly Queue<Output> _out = new();
     private readonly Queue<PeerMessage> _toSelf = new();
-    private readonly long[] _touched = new long[Buckets.CountOfAll];
-    private long _allTouched;
-    private long _appended;
+    private readonly long[] _lastRecordOfBucket = new long[Buckets.CountOfAll];
+    private long _lastRecordOfAllBuckets;
 
     /// <summary>
     /// True where the host gives several inputs and then calls <see cref="EndTurn"/>, so that they share one round of planning, one record
@@ -43,18 +42,15 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     public bool HasLongTurns { get; init; }
 
     /// <summary>The position of the last record given to the log.</summary>
-    public long Appended => _appended;
+    public long Appended { get; private set; }
 
     /// <summary>The position up to which the log is durable.</summary>
     public long Durable => _held.Durable;
 
-    /// <summary>
-    /// True when this node leaves and has nothing left: no state that is not with its owners, no task, no end that nobody has committed, and
-    /// its disk knows it.
-    /// </summary>
+    /// <summary>True when a leaving node has handed over all state, has no task or unreported outcome, and has synced its log.</summary>
     public bool HasLeftNothing => replica.IsHandedOver && scheduler.IsIdle && !replica.HasOpenTurn && Appended == Durable;
 
-    /// <summary>Takes in what is found in the log; before <see cref="Start"/>.</summary>
+    /// <summary>Receives the contents of the log during recovery, before <see cref="Start"/>.</summary>
     public LogReceiver Receiver => new(Recover)
     {
         OnMeta = replica.RecoverMeta,
@@ -66,147 +62,145 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// <summary>The log was opened; its last record has this position, replayed or not.</summary>
     public void OnRecovered(long position)
     {
-        _appended = position;
+        Appended = position;
         _held.OnPersisted(position);
     }
 
     /// <summary>
-    /// The next piece of a checkpoint, to be given to the log in turn with the records; to be asked for when one is due and whenever the one
-    /// before was written. The turn must have ended, and its record must be with the log.
+    /// Returns the next piece of a checkpoint, which the host queues in order with log records. Call it when a checkpoint is due, and after
+    /// each piece is written. The turn must have ended, and its record must already be queued.
     /// </summary>
     public CheckpointPiece NextPiece()
     {
         Invariant.Holds(!replica.HasOpenTurn, "a checkpoint has no cell that the log lacks");
-        return replica.NextPiece(_appended);
+        return replica.NextPiece(Appended);
     }
 
-    /// <summary>The last piece was the last of its round, one way or the other.</summary>
+    /// <summary>Reports that the checkpoint was completed or abandoned.</summary>
     public void OnCheckpointEnded(bool isCompleted) => replica.EndCheckpoint(isCompleted);
 
-    /// <summary>Begins; the log was recovered.</summary>
+    /// <summary>Starts both cores, after the log has been recovered.</summary>
     public void Start(Now now)
     {
         scheduler.SavesGrants = true;
-        replica.Start(now, _ofReplica);
+        replica.Start(now, _replicaOutbox);
         AfterReplica(now);
-        scheduler.Start(now, _ofScheduler);
+        scheduler.Start(now, _schedulerOutbox);
         AfterScheduler(now);
     }
 
     /// <summary>The members changed.</summary>
     public void OnMembers(Now now, MembersSnapshot members)
     {
-        CloseReplica(now);
-        Place(now, replica.Keeper.OnMembers(now, members));
+        EndReplicaTurn(now);
+        ApplyPlacement(now, replica.Keeper.OnMembers(now, members));
     }
 
-    private void Place(Now now, Placement placement)
+    private void ApplyPlacement(Now now, Placement placement)
     {
-        CloseReplica(now);
-        Tell(now, placement);
+        EndReplicaTurn(now);
+        UpdateScheduler(now, placement);
         if (replica.StandsStill) replica.SeePlacement(placement);
-        else replica.OnPlacement(now, placement, _ofReplica);
+        else replica.OnPlacement(now, placement, _replicaOutbox);
         AfterReplica(now);
     }
 
-    /// <summary>Another node said something.</summary>
+    /// <summary>Handles a message from another node.</summary>
     public void OnMessage(Now now, NodeId from, PeerMessage message)
     {
         Deliver(now, from, message);
         AfterInput(now);
     }
 
-    /// <summary>Someone outside asks something; exactly one <see cref="Answer"/> with this id follows.</summary>
+    /// <summary>Handles a client's command. Exactly one <see cref="Answer"/> with this ID follows.</summary>
     public void OnCommand(Now now, long id, Command command)
     {
-        if (replica.StandsStill) replica.AnswerRead(now, id, command, _ofReplica);
-        else replica.JoinTurn(now, id, command, _ofReplica);
+        if (replica.StandsStill) replica.AnswerRead(now, id, command, _replicaOutbox);
+        else replica.JoinTurn(now, id, command, _replicaOutbox);
         AfterReplica(now);
     }
 
-    /// <summary>Begins no task from now on, or begins tasks again; to be announced by the membership as well.</summary>
+    /// <summary>Stops or resumes starting tasks. The host must also announce the change through membership.</summary>
     public void Drain(Now now, bool isDraining)
     {
-        scheduler.Drain(isDraining, _ofScheduler);
+        scheduler.Drain(isDraining, _schedulerOutbox);
         AfterScheduler(now);
     }
 
     /// <summary>An attempt started here ended.</summary>
     public void OnTaskFinished(Now now, AttemptId attempt, AttemptOutcome outcome)
     {
-        scheduler.OnTaskFinished(now, attempt, outcome, _ofScheduler);
+        scheduler.OnTaskFinished(now, attempt, outcome, _schedulerOutbox);
         AfterScheduler(now);
     }
 
     /// <summary>The program of an attempt started here has written to that stream.</summary>
     public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text) =>
-        scheduler.OnTaskOutput(now, attempt, stream, text, _ofScheduler);
+        scheduler.OnTaskOutput(now, attempt, stream, text, _schedulerOutbox);
 
-    /// <summary>A worker said something on the connection with that number. It is answered by <see cref="WorkerOutput"/>s.</summary>
+    /// <summary>Handles a worker's message on the given connection. Replies are <see cref="WorkerOutput"/>s.</summary>
     public void OnWorker(Now now, long connection, WorkerInput input)
     {
-        scheduler.OnWorker(Shared(now), connection, input, _ofScheduler);
+        scheduler.OnWorker(replica.SharedTime(now), connection, input, _schedulerOutbox);
         AfterScheduler(now);
     }
-
-    // How long a lease lasts is said by the others' clocks.
-    private Now Shared(Now now) => replica.SharedTime(now);
 
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer)
     {
         if (timer.Kind >= SchedulerCore.TimersFrom)
         {
-            scheduler.OnTimer(Shared(now), timer, _ofScheduler);
+            scheduler.OnTimer(replica.SharedTime(now), timer, _schedulerOutbox);
             AfterScheduler(now);
         }
         else
         {
-            CloseReplica(now);
-            if (replica.StandsStill) replica.KeepTimer(now, timer, _ofReplica);
-            else replica.OnTimer(now, timer, _ofReplica);
+            EndReplicaTurn(now);
+            if (replica.StandsStill) replica.KeepTimer(now, timer, _replicaOutbox);
+            else replica.OnTimer(now, timer, _replicaOutbox);
             AfterReplica(now);
-            if (replica.Keeper.OnTick(now) is { } placement) Place(now, placement);
+            if (replica.Keeper.OnTick(now) is { } placement) ApplyPlacement(now, placement);
         }
     }
 
     /// <summary>
-    /// The disk became full, or takes records again. Meanwhile others act for this node, tasks that run here go on, and reads are answered: by others, or with what
-    /// the log has although later records wait for space.
+    /// Reports that the disk is full, or has space again. While it is full, other nodes stand in for this one and running tasks continue.
+    /// Reads are answered by other nodes, or from the state that is already durable here.
     /// </summary>
     public void OnDiskFull(Now now, bool isFull)
     {
         if (isFull) StandStill(now);
-        else replica.GoOn(now, _ofReplica);
+        else replica.GoOn(now, _replicaOutbox);
         AfterReplica(now);
     }
 
     /// <summary>A <see cref="HistoryJob"/> was carried out.</summary>
     public void OnHistoryDone(Now now, HistoryDone done)
     {
-        CloseReplica(now);
-        replica.OnHistoryDone(now, done, _ofReplica);
+        EndReplicaTurn(now);
+        replica.OnHistoryDone(now, done, _replicaOutbox);
         AfterReplica(now);
     }
 
     /// <summary>The log is durable up to <paramref name="position"/>.</summary>
     public void OnPersisted(Now now, long position)
     {
+        Invariant.Holds(position <= Appended, "the log confirms only records that were appended");
         _held.OnPersisted(position);
         Release();
         AfterInput(now);
     }
 
-    /// <summary>Does what the inputs since the last call have left: grants slots, plans, and makes a record of what they wrote.</summary>
+    /// <summary>Ends the turn: grants slots, plans, and puts the turn's writes in a log record.</summary>
     public void EndTurn(Now now)
     {
         do
         {
             DeliverToSelf(now);
-            scheduler.EndTurn(_ofScheduler);
-            CollectOfScheduler();
+            scheduler.EndTurn(_schedulerOutbox);
+            CollectFromScheduler();
             DeliverToSelf(now);
-            CloseReplica(now);
+            EndReplicaTurn(now);
         }
         while (_toSelf.Count > 0 || scheduler.OwesGrants);
     }
@@ -216,22 +210,21 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
 
     private void StandStill(Now now)
     {
-        CloseReplica(now);
-        // Others may have run those tasks by the time that these could leave. Where that is not so the planner asks again, with
-        // the same token.
+        EndReplicaTurn(now);
+        // Another planner may run these tasks before the disk has space. If none does, this planner resends them with the same token.
         _held.Withdraw(static output => output is SendToPeer { Message: Dispatch });
         var answers = _held.Withdraw(static output => output is Answer);
-        replica.StandStill(now, IsDurable, _ofReplica);
+        replica.StandStill(now, IsDurable, _replicaOutbox);
         foreach (var answer in answers.Cast<Answer>())
         {
-            // What another node has told was durable there.
-            if (answer.ServedHere is not { } command) Give(answer);
-            else if (command.IsRead) replica.AnswerRead(now, answer.CommandId, command, _ofReplica);
-            else Give(new Answer(answer.CommandId, DiskFull.CannotSay));
+            // A reply from another node is already durable on that node.
+            if (answer.ServedHere is not { } command) Emit(answer);
+            else if (command.IsRead) replica.AnswerRead(now, answer.CommandId, command, _replicaOutbox);
+            else Emit(new Answer(answer.CommandId, DiskFull.CannotSay));
         }
     }
 
-    private bool IsDurable(int bucket) => _touched[bucket] <= Durable && _allTouched <= Durable;
+    private bool IsDurable(int bucket) => _lastRecordOfBucket[bucket] <= Durable && _lastRecordOfAllBuckets <= Durable;
 
     private void Recover(long position, ReadOnlyMemory<byte> record)
     {
@@ -243,39 +236,39 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     {
         if (message.IsForScheduler)
         {
-            scheduler.OnMessage(Shared(now), from, message, _ofScheduler);
-            CollectOfScheduler();
+            scheduler.OnMessage(replica.SharedTime(now), from, message, _schedulerOutbox);
+            CollectFromScheduler();
             return;
         }
 
-        if (replica.StandsStill) replica.TakeRead(now, from, message, _ofReplica);
-        else if (message.JoinsTurn) replica.JoinTurn(now, from, message, _ofReplica);
-        else TakeAlone(now, from, message);
-        CollectOfReplica(now);
+        if (replica.StandsStill) replica.TakeRead(now, from, message, _replicaOutbox);
+        else if (message.JoinsTurn) replica.JoinTurn(now, from, message, _replicaOutbox);
+        else DeliverInOwnTurn(now, from, message);
+        CollectFromReplica(now);
     }
 
-    private void TakeAlone(Now now, NodeId from, PeerMessage message)
+    private void DeliverInOwnTurn(Now now, NodeId from, PeerMessage message)
     {
-        CloseReplica(now);
-        replica.OnMessage(now, from, message, _ofReplica);
+        EndReplicaTurn(now);
+        replica.OnMessage(now, from, message, _replicaOutbox);
     }
 
-    private void CloseReplica(Now now)
+    private void EndReplicaTurn(Now now)
     {
         if (!replica.HasOpenTurn) return;
-        replica.EndTurn(now, _ofReplica);
-        CollectOfReplica(now);
+        replica.EndTurn(now, _replicaOutbox);
+        CollectFromReplica(now);
     }
 
     private void AfterReplica(Now now)
     {
-        CollectOfReplica(now);
+        CollectFromReplica(now);
         AfterInput(now);
     }
 
     private void AfterScheduler(Now now)
     {
-        CollectOfScheduler();
+        CollectFromScheduler();
         AfterInput(now);
     }
 
@@ -285,11 +278,11 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         else EndTurn(now);
     }
 
-    private void Tell(Now now, Placement placement)
+    private void UpdateScheduler(Now now, Placement placement)
     {
-        _told = placement;
-        scheduler.OnPlacement(now, placement, _ofScheduler);
-        CollectOfScheduler();
+        _schedulerPlacement = placement;
+        scheduler.OnPlacement(now, placement, _schedulerOutbox);
+        CollectFromScheduler();
     }
 
     private void DeliverToSelf(Now now)
@@ -297,20 +290,18 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         while (_toSelf.TryDequeue(out var message)) Deliver(now, self, message);
     }
 
-    private void CollectOfScheduler() => Collect(_ofScheduler, held: false);
+    private void CollectFromScheduler() => Collect(_schedulerOutbox, held: false);
 
-    // What an open turn has said waits for the record that ends it. While the core stands still it appends nothing, and tells of nothing
-    // that is not durable.
-    private void CollectOfReplica(Now now)
+    // A turn's outputs wait for its log record. While the disk is full, the core reports only durable state, so nothing is held.
+    private void CollectFromReplica(Now now)
     {
         if (replica is { HasOpenTurn: true, StandsStill: false }) return;
-        Collect(_ofReplica, held: !replica.StandsStill);
-        // Who acts for a bucket changes with the clocks too: whoever runs a task tells the one who acts.
-        if (replica.Placement is { } placement && !ReferenceEquals(placement, _told)) Tell(now, placement);
+        Collect(_replicaOutbox, held: !replica.StandsStill);
+        // Clock errors also change the acting owners, and the scheduler must report outcomes to the current ones.
+        if (replica.Placement is { } placement && !ReferenceEquals(placement, _schedulerPlacement)) UpdateScheduler(now, placement);
     }
 
-    // Appending, timers and jobs on history files never wait; all else of the persisting core waits for everything that this turn appended,
-    // wherever in the turn that was.
+    // Records are numbered first, so that each held output waits for all records of its turn, including those that follow it.
     private void Collect(Outbox outbox, bool held)
     {
         var outputs = outbox.Items;
@@ -318,7 +309,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         for (var at = 0; at < outputs.Count; at++)
         {
             var output = outputs[at];
-            if (output is Persist persist) Touch(++_appended, persist.Buckets);
+            if (output is Persist persist) NoteRecord(++Appended, persist.Buckets);
             if (NeverWaits(output)) _out.Enqueue(output);
         }
 
@@ -327,8 +318,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         {
             var output = joined[at];
             if (NeverWaits(output)) continue;
-            if (held) _held.Hold(_appended, output);
-            else Give(output);
+            if (held) _held.Hold(Appended, output);
+            else Emit(output);
         }
 
         outbox.Clear();
@@ -339,16 +330,16 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
 
     private void Release()
     {
-        while (_held.TryRelease(out var released)) Give(released!);
+        while (_held.TryRelease(out var released)) Emit(released!);
     }
 
-    private void Touch(long position, TouchedBuckets buckets)
+    private void NoteRecord(long position, TouchedBuckets buckets)
     {
-        if (buckets.Named is not { } named) _allTouched = position;
-        else for (var at = 0; at < named.Count; at++) _touched[named[at]] = position;
+        if (buckets.Named is not { } named) _lastRecordOfAllBuckets = position;
+        else for (var at = 0; at < named.Count; at++) _lastRecordOfBucket[named[at]] = position;
     }
 
-    private void Give(Output output)
+    private void Emit(Output output)
     {
         if (output is SendToPeer send && send.To == self) _toSelf.Enqueue(send.Message);
         else _out.Enqueue(output);

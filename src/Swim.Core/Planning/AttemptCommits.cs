@@ -24,7 +24,7 @@ internal sealed class AttemptCommits(
 {
     private static readonly TaskFailure UnexpectedDecision = new(AnswerCheck.Invalid, "Only a task with 'replay' takes a decision.", false);
 
-    /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
+    /// <summary>Stores an attempt's outcome. Returns false if that isn't possible here yet, so the executor must send it again.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
     {
         var attempt = ended.Attempt;
@@ -93,22 +93,22 @@ internal sealed class AttemptCommits(
 
     private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);
 
-    // The node that a worker has left gives its attempts up, while they run on at another.
+    // When a worker reconnects to another node, its former node reports the attempts as stopped although they still run.
     private static bool HasMovedOn(NodeId executor, AttemptId attempt, TaskStatus? status) =>
         status?.Attempt == attempt.Attempt && status.Detail.Executor != executor;
 
-    // Another claim has taken its place: a higher attempt, or the same one under a later token.
+    // True if a newer claim has replaced the attempt: a higher attempt number, or the same number with a later token.
     private static bool IsFenced(AttemptId attempt, TaskStatus? status) => status is not null && !status.State.IsTerminal()
         && (status.Attempt > attempt.Attempt
             || (status is { State: TaskState.Claimed or TaskState.Running } && status.Attempt == attempt.Attempt
                 && ClaimedAttempt.Of(attempt.Workflow, attempt.Task, status).Token > attempt.Token));
 
-    // Its end can never matter: the executor need not say it again.
+    // True if the workflow was deleted, so the executor can stop resending the outcome.
     private bool IsForgotten(AttemptId attempt) =>
         store.Find(Buckets.BucketOf(attempt.Workflow.Place))?.Forgotten is { } forgotten
         && (forgotten.Find(attempt.Workflow) is not null || (store.Find(attempt.Workflow) is null && attempt.Token < forgotten.Floor.Value));
 
-    // A success from before a retry by hand. Under the same key it is the task's, and the planner takes it. Else it is only reported.
+    // Handles a success from before a manual retry. It is a valid result if the idempotency key is unchanged, and otherwise a duplicate.
     private void CommitLate(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus status)
     {
         var (attempt, output, task) = (ended.Attempt, ended.Outcome.Output, cells.Definition!.Tasks[ended.Attempt.Task]);
@@ -130,7 +130,7 @@ internal sealed class AttemptCommits(
         return flow.Rounds.IsLast(cells, task, round, _ => Values.Of(ended.Outcome.Output));
     }
 
-    // A causally later success loses to the first: only that it happened is written. It still outranks FAILED and CANCELLED.
+    // The first success wins, and a later one is recorded as a duplicate. A success still replaces FAILED or CANCELLED.
     private void CommitSuccess(NodeId executor, WorkflowCells cells, AttemptId attempt, AttemptOutcome outcome, TaskStatus? status)
     {
         var value = new ResultValue(attempt.Generation, attempt.Attempt, executor, attempt.Token, Blob.Of(outcome.Output));
@@ -144,7 +144,7 @@ internal sealed class AttemptCommits(
         cells.Run!.LastResultBytes = outcome.Output.Length;
         if (writes.Memory.FailureOfResult(cells, outcome.Output.Length) is not { } full)
             writes.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
-        // The refund has happened, and no task reads its result.
+        // The compensation has taken effect and no task reads its output, so it succeeds without the output.
         else if (cells.IsUndo) CommitSuccess(executor, cells, attempt, outcome with { Output = "null"u8.ToArray() }, status);
         else CommitFailure(executor, cells, cells.Definition!.Tasks[attempt.Task], new(attempt, AsFailure(outcome, full)), status);
     }
@@ -156,7 +156,7 @@ internal sealed class AttemptCommits(
         Failure = why with { Message = $"The task has run, but its output was not stored. {why.Message}" },
     };
 
-    // An end is repeated until an owner has it: the winner's own is no other run.
+    // Executors resend outcomes, so a repeated report of a stored attempt is not a duplicate run.
     private void NoteDuplicate(WorkflowCells cells, AttemptId attempt, ResultValue value, TaskStatus status)
     {
         if ((status.Attempt, status.Detail.Executor) == (attempt.Attempt, value.Executor)) return;
@@ -166,12 +166,14 @@ internal sealed class AttemptCommits(
     }
 
     private static bool HasResultOf(WorkflowCells cells, AttemptId attempt, NodeId executor) =>
-        cells.ResultsOf(attempt.Task).Select(RunPayloads.Result).Any(result => (result.Generation, result.Attempt, result.Executor) == (attempt.Generation, attempt.Attempt, executor));
+        cells.ResultsOf(attempt.Task).Select(RunPayloads.Result)
+            .Any(result => (result.Generation, result.Attempt, result.Executor) == (attempt.Generation, attempt.Attempt, executor));
 
     private void CommitFailure(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report, TaskStatus? status)
     {
         var attempt = report.Attempt;
-        if (status is not null && (status.State.IsTerminal() || status.Attempt > attempt.Attempt || cells.HasEnded(task.Index, attempt.Generation, attempt.Attempt))) return;
+        if (status is not null && (status.State.IsTerminal() || status.Attempt > attempt.Attempt)) return;
+        if (status is not null && cells.HasEnded(task.Index, attempt.Generation, attempt.Attempt)) return;
         ends.FailAttempt(executor, cells, task, report);
     }
 

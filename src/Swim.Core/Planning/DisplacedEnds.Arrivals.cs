@@ -14,10 +14,9 @@ internal sealed partial class DisplacedEnds
 {
     private (WorkflowId Workflow, long Version, NodeId Writer, bool IsAlone) _lastAsked;
 
-    /// <summary>These cells are about to be merged.</summary>
-    public void Foresee(DeltaFrame frame)
+    public void BeforeMerge(DeltaFrame frame)
     {
-        // What the disk tells at the start is no news.
+        // Cells that are replayed from the log at startup aren't new arrivals.
         if (call.Placement is null) return;
         for (var at = 0; at < frame.Cells.Count; at++)
         {

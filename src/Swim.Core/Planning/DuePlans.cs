@@ -4,7 +4,7 @@ using Swim.Core.Runs;
 
 namespace Swim.Core.Planning;
 
-/// <summary>The workflows that have to be planned before the call ends, as far as this node plans them.</summary>
+/// <summary>The workflows that this node must plan before the turn ends.</summary>
 internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, RunTable table, OpenRuns runs)
 {
     private readonly PagedSet<WorkflowId> _due = new();
@@ -14,7 +14,7 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
 
     public void Add(WorkflowId workflow) => _due.Put(workflow);
 
-    /// <summary>A cell of it has changed. Most are of workflows that others plan.</summary>
+    /// <summary>Adds a workflow whose cells have changed, unless another node plans it.</summary>
     public void AddChanged(WorkflowId workflow)
     {
         if (duties.Plans(workflow)) _due.Put(workflow);
@@ -27,14 +27,14 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
 
     public void AddBucket(int bucket) => runs.Add(bucket);
 
-    /// <summary>With those whose claims this node still watches: they may have ended while another planned.</summary>
+    /// <summary>Adds all open workflows, and those with watched claims, which may have finished under another planner.</summary>
     public void AddAll()
     {
         runs.AddAll();
         Add(planner.Claims.Workflows);
     }
 
-    /// <summary>A plan changes only the workflow that it is about, and rivals for its key, which it plans as well.</summary>
+    /// <summary>Plans all due workflows. Planning one changes only that workflow and the rivals for its key.</summary>
     public void Plan()
     {
         var step = runs.IsStepDue ? runs.TakeStep() : null;
@@ -45,13 +45,13 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
             _due.Remove(next);
             store.CutIfWide();
             PlanNow(next);
-            RestIfTight();
+            TrimIfMemoryIsLow();
         }
 
         if (step is null) return;
         foreach (var cells in step.Select(store.Find).OfType<WorkflowCells>()) table.RestIfSmall(DerivedRun.Of(cells));
         planner.Waiting.Gates.PostponesAsking = runs.IsFindingWork;
-        if (runs.IsUnderWay) planner.Waiting.CallNext();
+        if (runs.IsUnderWay) planner.Waiting.WakeNextTurn();
     }
 
     /// <summary>For a command whose answer depends on the plan.</summary>
@@ -60,8 +60,8 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
         if (duties.Plans(workflow)) planner.Plan(workflow);
     }
 
-    /// <summary>Where memory is short, what was derived of ended workflows goes at once.</summary>
-    public void RestIfTight()
+    /// <summary>Drops the derived state of finished workflows early.</summary>
+    public void TrimIfMemoryIsLow()
     {
         if (store.Commons.IsTight) table.RestEnded();
     }

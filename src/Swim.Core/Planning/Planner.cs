@@ -21,29 +21,28 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Moves workflows on: claims ready tasks against credits in hand, commits the ends of attempts, and answers lost executors,
-/// retries and cancellation. Runs on the first acting owner; two planners at once are harmless, since the status lattice and the
-/// fencing token decide. Everything it decides on is in the cells, so any owner takes over where another stopped.
+/// Advances workflows: claims ready tasks against slot credits, and handles lost executors, retries and cancellation. It runs on the first
+/// acting owner and decides from the cells alone, so any owner can take over. Two simultaneous planners are safe, because the ranking of
+/// statuses and the fencing token resolve their conflicts.
 /// </summary>
 internal sealed class Planner
 {
-    // Nobody is found dead so quickly: the executor was taken for dead before, rightly or not, by somebody else than who claimed.
+    // Failure detection takes longer than this. If a younger claim is lost, another node already considered its executor dead.
     private const long UnbegunMs = 250;
 
-    // A turn may write a failure without using a slot, and the record of one call must stay small.
+    // Limits the tasks visited per turn. A visit can write a failure without using a slot, and the log record must stay small.
     private const int TurnsMax = 1_000;
 
     private readonly ReplicaCall _call;
     private readonly CellStore _store;
     private readonly RunWriter _writes;
     private readonly TaskEnds _ends;
-    private readonly ReplacedResults _flips;
+    private readonly ReplacedResults _replacedResults;
     private readonly ControlFlow _flow;
     private readonly Continuations _continuations;
     private readonly FailureHooks _hooks;
     private readonly MethodPlanner _methods;
 
-    /// <summary>A planner that watches nothing yet.</summary>
     public Planner(
         ReplicaCall call, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, PackLoads loads, Proposer proposer)
     {
@@ -60,7 +59,7 @@ internal sealed class Planner
         Voter = new MajorityVoter(call, store, clock);
         Renewals = new MajorityRenewals(call, writes, Claims, Majority.IsUndurable);
         Grants = new ClaimGrants(call, store, writes, Waiting, Claims, Majority, _ends, decisions);
-        _flips = new ReplacedResults(call, store, writes, Claims, Majority);
+        _replacedResults = new ReplacedResults(call, store, writes, Claims, Majority);
         _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
         Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times, decisions);
         Keys = new KeyKeeper(store, writes, _flow.Agenda);
@@ -69,35 +68,27 @@ internal sealed class Planner
         _methods = new MethodPlanner(call, store, writes, proposer, decisions, Waiting.Offers, _flow.Agenda, _ends);
     }
 
-    /// <summary>Keeps the rules of reusable keys.</summary>
     public KeyKeeper Keys { get; }
 
-    /// <summary>Where ready tasks wait.</summary>
     public WaitingRoom Waiting { get; }
 
     public ClaimGrants Grants { get; }
 
     public ClaimBook Claims { get; }
 
-    /// <summary>Moves claims with their workers.</summary>
     public ClaimMoves Moves { get; }
 
-    /// <summary>Stores logs and checkpoints.</summary>
     public NoteCommits Notes { get; }
 
-    /// <summary>The claims that most home owners are asked for.</summary>
     public MajorityClaims Majority { get; }
 
-    /// <summary>Votes on the claims of other planners, and on its own.</summary>
     public MajorityVoter Voter { get; }
 
-    /// <summary>Renews the leases of those that run.</summary>
     public MajorityRenewals Renewals { get; }
 
-    /// <summary>Takes in what executors report.</summary>
     public AttemptCommits Commits { get; }
 
-    /// <summary>Does all that can be done now for the tasks of a workflow that moved, or were touched (<see cref="RunState.TakeTouched"/>).</summary>
+    /// <summary>Plans the tasks of a workflow that have changed (see <see cref="RunState.TakeTouched"/>).</summary>
     public void Plan(WorkflowId id)
     {
         Keys.OnChanged(id);
@@ -109,7 +100,7 @@ internal sealed class Planner
             return;
         }
 
-        // Its states would take memory, and nothing could be done with them in this call.
+        // Deriving the workflow's state would take scarce memory, and this turn has no budget left to use it.
         if (_store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
         {
             _flow.Agenda.Soon(id);
@@ -118,13 +109,13 @@ internal sealed class Planner
 
         if (cells.Run is null) return;
         using var holding = cells.TakeInHand();
-        Waiting.Follow();
+        Waiting.Refresh();
         foreach (var rival in cells.Rivals) YieldKey(rival);
         YieldKey(cells);
         Advance(cells);
     }
 
-    // After a split two workflows may have one idempotency key: one keeps it, the others end.
+    // After a partition, two workflows may have the same idempotency key. One keeps it, and the others are cancelled.
     private void YieldKey(WorkflowCells cells)
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
@@ -137,15 +128,15 @@ internal sealed class Planner
 
     private void Advance(WorkflowCells cells)
     {
-        _flips.Answer(cells);
+        _replacedResults.Answer(cells);
         var run = cells.Run!;
         cells.WasSeenOpen |= !run.Outcome.IsTerminal();
         _continuations.Follow(cells);
         if (!_flow.Prepare(cells, run)) return;
-        if (!_store.Budget.IsSpent) LookAtTouched(cells, run);
+        if (!_store.Budget.IsSpent) PlanTouchedTasks(cells, run);
         if (run.Effects is { } book) _flow.Rollbacks.Plan(cells, book);
         if (_store.Budget.IsSpent) _flow.Agenda.Soon(cells.Id);
-        TellOfEnd(cells, run);
+        ReportIfFinished(cells, run);
         if (run.Outcome.IsTerminal()) FollowUp(cells, run);
         if (_flow.Conclude(cells, run) is { } parent) Advance(parent);
     }
@@ -158,42 +149,42 @@ internal sealed class Planner
         if (run.Method is not null) _methods.Forget(ended.Id);
     }
 
-    private void LookAtTouched(WorkflowCells cells, RunState run)
+    private void PlanTouchedTasks(WorkflowCells cells, RunState run)
     {
         var hadEnded = run.Rules.HasMainEnded;
         foreach (var index in run.TakeTouched())
         {
-            // A look may open a workflow that had ended. Its timeout and its parent must then be checked before anything starts.
+            // Planning a task can reopen a finished workflow. Its timeout and its parent must then be checked before anything starts.
             var isOpenAgain = hadEnded && !run.Rules.HasMainEnded;
             if (_store.Budget.IsSpent || isOpenAgain) run.Touch(index);
-            else Look(cells, run, run.Definition.Tasks[index], turn: null);
+            else PlanTask(cells, run, run.Definition.Tasks[index], turn: null);
         }
     }
 
-    // It is the task's turn where it has just left the queue.
-    private void Look(WorkflowCells cells, RunState run, TaskDefinition task, Turn? turn)
+    // The turn is null unless the task has just been taken from the ready queue.
+    private void PlanTask(WorkflowCells cells, RunState run, TaskDefinition task, Turn? turn)
     {
         if (cells.HasImpossibleStatus(task) || (run.Method is not null && !_methods.Follow(cells, run, task)))
         {
-            Forget(run.Definition, cells.Id, task.Index);
+            Forget(cells, task.Index);
             return;
         }
 
         // A handler that returned a workflow has given up its slot and its limits.
-        if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) Forget(run.Definition, cells.Id, task.Index);
+        if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) Forget(cells, task.Index);
         if (_flow.Follow(cells, run, task)) return;
-        if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(run.Definition, cells.Id, task.Index);
+        if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(cells, task.Index);
         else if (run.Stops(task)) Cancel(cells, run, task, null);
         else if (Waiting.Gates.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } why) Cancel(cells, run, task, why);
-        else if (ControlFlow.AwaitPlace(cells, task)) Forget(run.Definition, cells.Id, task.Index);
-        else if (NextOf(cells, run, task) is { } next) Start(next, turn);
-        // A task of any level may need a trial once it has lost attempts.
+        else if (ControlFlow.AwaitPlace(cells, task)) Forget(cells, task.Index);
+        else if (NextAttemptOf(cells, run, task) is { } next) Start(next, turn);
+        // At any language level, a task that has lost attempts may be held for a trial run.
         var mayBeHeld = run.Definition.Level >= Scheduling.Level || cells.MayHave(CellKind.AttemptEnd);
-        if (mayBeHeld && !task.IsControl) FollowLimits(cells, run, task);
+        if (mayBeHeld && !task.IsControl) UpdateLimits(cells, run, task);
     }
 
     // An attempt holds its limits from its claim to its end. Between two attempts the task holds nothing.
-    private void FollowLimits(WorkflowCells cells, RunState run, TaskDefinition task)
+    private void UpdateLimits(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         var (status, self) = (cells.StatusOf(task.Index), new TaskRef(cells.Id, task.Index));
         if (run[task.Index].IsTerminal()) Waiting.Leave(self);
@@ -211,7 +202,7 @@ internal sealed class Planner
         _continuations.OnPlacement();
     }
 
-    /// <summary>A voter answered; gives the workflows to plan anew.</summary>
+    /// <summary>Counts a voter's votes, and returns the workflows to plan again.</summary>
     public SortedSet<WorkflowId> OnVotes(NodeId from, MajorityVotes votes)
     {
         var touched = new SortedSet<WorkflowId>();
@@ -224,29 +215,29 @@ internal sealed class Planner
         return touched;
     }
 
-    /// <summary>Time has passed: looks after the claims. Gives the workflows to plan anew.</summary>
+    /// <summary>Checks claims and leases for timeouts, and returns the workflows to plan again.</summary>
     public SortedSet<WorkflowId> Tend(Func<WorkflowId, bool> plans)
     {
         var touched = Claims.Tend();
         touched.UnionWith(Majority.Tend(plans));
-        touched.UnionWith(_flips.Undecided);
+        touched.UnionWith(_replacedResults.Undecided);
         Renewals.Tend(plans);
         Voter.Tend();
         _methods.Tend();
         return touched;
     }
 
-    /// <summary>Comes back to what is due, and claims waiting tasks, in their order, while there are slots in hand for them.</summary>
+    /// <summary>Plans the tasks whose timers are due, and claims queued tasks in order while there are slot credits.</summary>
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
-        Waiting.Follow();
+        Waiting.Refresh();
         Grants.Oldest.Wake();
         var step = Waiting.BeginStep();
         for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
         {
             _methods.Wake();
 
-            // Timers get one step of the call, and after that starts take turns with the rest, so that a burst holds up nobody.
+            // Timers go first for one step. Then urgent timers alternate with queued tasks, so that a burst of timers can't starve them.
             var isLong = turns >= step;
             if (isLong) Waiting.EndStep();
             var turn = isLong && turns % 2 == 0 ? Waiting.TakeTurn() : null;
@@ -259,19 +250,19 @@ internal sealed class Planner
             else DerivedRun.Of(cells).TouchAll();
         }
 
-        Waiting.CallSoon();
+        Waiting.WakeSoon();
     }
 
-    // A look may end the task, and others follow.
+    // Planning the task may finish it, so the rest of the workflow advances afterward.
     private void Visit(WorkflowCells cells, RunState run, TaskRef next, Turn? turn)
     {
         using var holding = cells.TakeInHand();
         if (next.Task == Agenda.Timer && run.Method is { } method) run.Touch(method.Task.Index);
         if (cells.HasLostKey) YieldKey(cells);
 
-        // A cancel of its key may have come while another node planned, and the pass after that may not have reached it yet.
+        // The key may have been cancelled under another planner, and the scan after the takeover may not have reached this workflow.
         if (KeyKeeper.MayStop(cells)) Keys.OnChanged(cells.Id);
-        if (!Agenda.IsWhole(next) && _flow.Prepare(cells, run)) Look(cells, run, run.Definition.Tasks[next.Task], turn);
+        if (!Agenda.IsWhole(next) && _flow.Prepare(cells, run)) PlanTask(cells, run, run.Definition.Tasks[next.Task], turn);
         else if (!Agenda.IsWhole(next)) run.Touch(next.Task);
         Advance(cells);
     }
@@ -288,21 +279,22 @@ internal sealed class Planner
         else Grants.Claim(next, turn);
     }
 
-    private void Forget(WorkflowDefinition definition, WorkflowId id, int task)
+    private void Forget(WorkflowCells cells, int task)
     {
-        Waiting.Leave(new TaskRef(id, task));
-        Claims.Forget(id, task);
-        if (definition.Consistency == WorkflowConsistency.Majority) Majority.Forget(id, task);
+        Waiting.Leave(new TaskRef(cells.Id, task));
+        Claims.Forget(cells.Id, task);
+        if (cells.Definition!.Consistency == WorkflowConsistency.Majority) Majority.Forget(cells.Id, task);
     }
 
-    private void TellOfEnd(WorkflowCells cells, RunState run)
+    private void ReportIfFinished(WorkflowCells cells, RunState run)
     {
         Waiting.Backlog.Follow(cells, run);
-        var outcome = run.Outcome;
-        if (outcome.IsTerminal() && cells.WasSeenOpen && EndOf(cells, run) is { } notice) _call.Outbox.Notify(notice);
-        if (outcome.IsTerminal() && cells is { WasSeenOpen: true, Lineage: null }) Spans.OfWorkflow(_call, cells, run);
-        if (outcome.IsTerminal() && cells.WasSeenOpen && run.Method is not null) _methods.ReportLeftoverSignals(cells);
-        cells.WasSeenOpen = !outcome.IsTerminal();
+        var wasOpen = cells.WasSeenOpen;
+        cells.WasSeenOpen = !run.Outcome.IsTerminal();
+        if (!wasOpen || cells.WasSeenOpen) return;
+        if (EndOf(cells, run) is { } notice) _call.Outbox.Notify(notice);
+        if (cells.Lineage is null) Spans.OfWorkflow(_call, cells, run);
+        if (run.Method is not null) _methods.ReportLeftoverSignals(cells);
     }
 
     private Notice? EndOf(WorkflowCells cells, RunState run)
@@ -316,17 +308,17 @@ internal sealed class Planner
     }
 
     // The attempt that is to begin now; null where the task waits, runs, or has just ended.
-    private NextAttempt? NextOf(WorkflowCells cells, RunState run, TaskDefinition task)
+    private NextAttempt? NextAttemptOf(WorkflowCells cells, RunState run, TaskDefinition task)
     {
-        // Also for one that was granted: where the end of what it depends on is not seen here yet, nothing can be made of it.
+        // This applies to a claimed task too: its arguments can't be resolved until the results of its dependencies have arrived.
         if (!run.IsReady(task)) return null;
         var status = cells.StatusOf(task.Index);
         var generation = status?.Generation ?? 0;
         return run[task.Index] switch
         {
             TaskState.Pending => _flow.Allows(cells, task, generation) ? new NextAttempt(cells, task, generation, 1) : null,
-            TaskState.RetryWait => After(RetryWaitOf(cells, task, status!), cells, task, status!),
-            _ => Watch(cells, task, status!),
+            TaskState.RetryWait => RetryAfter(RetryWaitOf(cells, task, status!), cells, task, status!),
+            _ => WatchClaim(cells, task, status!),
         };
     }
 
@@ -339,17 +331,17 @@ internal sealed class Planner
         return TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
     }
 
-    private NextAttempt? After(TimeSpan pause, WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? RetryAfter(TimeSpan pause, WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (pause <= TimeSpan.Zero) return new NextAttempt(cells, task, status.Generation, status.Attempt + 1);
         Grants.Pause(cells, task, pause);
         return null;
     }
 
-    // A claim in the cells: this planner's own, or one it takes over.
-    private NextAttempt? Watch(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    // Monitors a stored claim, which may be another planner's. Returns the next attempt if the claim was lost or handed back.
+    private NextAttempt? WatchClaim(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        if (cells.HasEnded(task.Index, status.Generation, status.Attempt)) return AfterEnd(cells, task, status);
+        if (cells.HasEnded(task.Index, status.Generation, status.Attempt)) return FailOrRetryLost(cells, task, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         var claim = Claims.Watch(attempt, status);
         if (!claim.HandedBack) return Claims.IsLost(claim) ? Lose(cells, task, status, claim) : null;
@@ -362,7 +354,7 @@ internal sealed class Planner
     {
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         var isUndispatched = Majority.IsUndurable(attempt);
-        // A new life of the executor is the end of all that its last one ran; that it seems dead is not.
+        // A restart proves that the executor's built-in tools have stopped. Being declared dead doesn't.
         var hasEnded = !task.Need.IsForWorker && _call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
         if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.NoteEnded(attempt);
         var isUnbegun = isUndispatched || (status.State == TaskState.Claimed && _call.Now.WallMs - status.Timestamp.PhysicalMs < UnbegunMs);
@@ -371,23 +363,23 @@ internal sealed class Planner
             : isUnbegun ? (Losses.Unbegun, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
         _ends.Lose(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));
-        return AfterEnd(cells, task, status);
+        return FailOrRetryLost(cells, task, status);
     }
 
-    // The current attempt was lost: again on another node, unless that may not or must not be.
-    private NextAttempt? AfterEnd(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? FailOrRetryLost(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         Claims.Forget(cells.Id, task.Index);
         if (task.AtMostOnce) _ends.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
-        else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why) _ends.Fail(cells.Id, task.Index, status, Losses.Poisoned, why);
-        else return AfterLoss(cells, task, status);
+        else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why)
+            _ends.Fail(cells.Id, task.Index, status, Losses.Poisoned, why);
+        else return RetryLost(cells, task, status);
         return null;
     }
 
-    private NextAttempt? AfterLoss(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? RetryLost(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         var pause = Losses.PauseOf(cells, task, status.Generation);
-        // Votes, workers and turns may be long in coming: meanwhile it is not shown as running.
+        // The next attempt may wait long for votes or a slot, and the task must not appear to be running meanwhile.
         if (cells.Level >= Scheduling.Level || cells.Definition!.Consistency == WorkflowConsistency.Majority)
         {
             var (stamp, dueMs) = (_writes.Tick(), _call.Now.WallMs + (long)pause.TotalMilliseconds);
@@ -399,7 +391,7 @@ internal sealed class Planner
             if (cells.HasReusableKey && cells.Run!.Stops(task)) return null;
         }
 
-        return After(pause, cells, task, status);
+        return RetryAfter(pause, cells, task, status);
     }
 
     // The reason is null where the whole workflow is cancelled.
@@ -408,7 +400,7 @@ internal sealed class Planner
         var status = cells.StatusOf(task.Index);
         if (run[task.Index] is TaskState.Pending or TaskState.RetryWait)
         {
-            Forget(run.Definition, cells.Id, task.Index);
+            Forget(cells, task.Index);
             _ends.Cancel(cells, task.Index, status, why);
             return;
         }

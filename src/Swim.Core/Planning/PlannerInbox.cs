@@ -5,10 +5,10 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Takes what executors, voters and other planners say to the planner.</summary>
+/// <summary>Routes messages from executors, voters and other planners to the planner's components.</summary>
 internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties duties, DuePlans due)
 {
-    /// <summary>Passes over any other message. Gives the workflows whose progress has changed, which no cell tells.</summary>
+    /// <summary>Ignores unrelated messages. Returns the workflows with new progress reports, which aren't stored in cells.</summary>
     public IReadOnlyCollection<WorkflowId> OnMessage(NodeId from, PeerMessage message)
     {
         switch (message)

@@ -17,22 +17,23 @@ namespace Swim.Core.Planning;
 /// <summary>Writes what is known of a workflow and its tasks into their cells.</summary>
 internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(call, store)
 {
-    /// <summary>Writes where a task stands, and tells of it.</summary>
+    /// <summary>Writes a task's status, and notifies the host.</summary>
     public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp stamp, TaskStatus status)
     {
-        // A claim is told by whoever writes it: with how long the task waited.
+        // The caller reports a claim itself, because that notice includes how long the task waited.
         if (status is { State: not TaskState.Claimed, Detail: var detail })
             Call.Outbox.Notify(
                 new TaskMoved(workflow, Store.NameOf(workflow, task), status.Attempt, status.State, detail.Executor, detail.Failure.Code));
         return Write(stamp, new CellKey(workflow, CellKind.Status, new Subkey((ulong)task)), CellPayloads.Encode(status));
     }
 
-    /// <summary>Writes what was submitted. Parts come first: who has the definition mostly has them.</summary>
+    /// <summary>Writes a submission. The definition cell comes last, so a replica that has it usually has the other cells too.</summary>
     public void WriteDefinition(SubmitCommand submit)
     {
         var (definition, input) = (WriteParts(submit.Id, submit.Definition), WriteParts(submit.Id, submit.Input));
         if (submit.Zone is { } zone) Write(new CellKey(submit.Id, CellKind.RunZone, default), CellPayloads.Write(zone.Write));
-        if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0) WritePlan(submit);
+        if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0)
+            Write(new CellKey(submit.Id, CellKind.Plan, default), CellPayloads.Encode(WriteParts(submit.Id, submit.Plan)));
         WritePrincipal(submit.Id, CellKind.Submitter, submit.By);
         if (submit.Trace.Length > 0) Write(new CellKey(submit.Id, CellKind.Trace, default), Encoding.UTF8.GetBytes(submit.Trace));
         var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input)
@@ -42,9 +43,6 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         };
         Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
     }
-
-    private void WritePlan(SubmitCommand submit) =>
-        Write(new CellKey(submit.Id, CellKind.Plan, default), CellPayloads.Encode(WriteParts(submit.Id, submit.Plan)));
 
     /// <summary>Notes who did something to a workflow, if that is known.</summary>
     public void WritePrincipal(WorkflowId workflow, CellKind kind, Principal? by)
@@ -78,8 +76,8 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     }
 
     /// <summary>
-    /// Has the tasks of a workflow end. In generation 0 the cell that every version reads says so. Below the level of control flow that
-    /// cell stands alone: there is one cause then, and release 0.3 would show two stops in the history.
+    /// Stops a workflow's tasks. Generation 0 also writes the Phase cell, which every release reads. A cancellation below the language
+    /// level of control flow writes only that cell, because release 0.3 would otherwise show two stops in the history.
     /// </summary>
     public void WriteStop(WorkflowCells cells, StopCause cause, WorkflowId by = default)
     {
@@ -89,11 +87,11 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         if (entry.Generation == 0) Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
     }
 
-    /// <summary>Has the run of a workflow method end without its code.</summary>
+    /// <summary>Cancels a workflow method without running its cleanup code.</summary>
     public void WriteForce(WorkflowCells run) =>
         Write(new CellKey(run.Id, CellKind.ForcedCancel, Forks.KeyOfForce(run)), CellPayloads.Empty);
 
-    /// <summary>Writes what an attempt was decided on, in the record of its claim.</summary>
+    /// <summary>Records which results of other tasks an attempt received, in the same log record as its claim.</summary>
     public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)
     {
         if (given.Count == 0 || Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task].MayBeGiven(given.Count) == false) return;
@@ -108,7 +106,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         Write(new CellKey(workflow, CellKind.AttemptPassed, key), Note.Encode(why));
     }
 
-    /// <summary>What a result was decided on holds for a later generation too.</summary>
+    /// <summary>Copies the recorded inputs of a result to a later generation.</summary>
     public void CopyInputs(WorkflowCells cells, int task, ResultValue result, int generation)
     {
         var to = new AttemptId(cells.Id, task, generation, result.Attempt, result.Token);
@@ -125,14 +123,14 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         WriteStatus(workflow, task, stamp, status);
     }
 
-    // Fixed with the submission: whoever owns the bucket later, these vote.
+    // The voters are fixed at submission, and don't change when the bucket gets new owners.
     private NodeId[] VotersOf(SubmitCommand submit) => CanonicalWorkflow.IsMajority(submit.Definition.Span)
         ? [.. Call.Placement.Map.HomeOwners(Buckets.BucketOf(submit.Id.Place)).ToArray().Take(DefinitionValue.VotersMax).Order()]
         : [];
 
     /// <summary>
-    /// Writes a result, whose parts come before it; gives the dot that names it. The status that does so is written next, with the same stamp, so
-    /// that results order as their statuses do.
+    /// Writes a result after its chunks, and returns its dot. The caller writes the status that refers to it with the same timestamp, so
+    /// that results and statuses have the same order.
     /// </summary>
     public Dot WriteResult(WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
     {
@@ -143,7 +141,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         Cell CellOf(Dot dot) => new(new(workflow, CellKind.Result, CellPayloads.ResultKey(task, dot)), stamp, Call.Self, dot, payload);
     }
 
-    /// <summary>Writes the chunks of bytes that are too many for one cell.</summary>
+    /// <summary>Writes a value as chunks if it is too large for one cell.</summary>
     public Blob WriteParts(WorkflowId workflow, ReadOnlyMemory<byte> bytes)
     {
         var blob = Blob.Of(bytes);

@@ -13,14 +13,14 @@ namespace Swim.Core.Planning;
 /// <summary>All that stands between a ready task and its claim: its breaker, its limits, the queue, and the search for a slot.</summary>
 internal sealed class WaitingRoom
 {
-    /// <summary>The kind of the timer that gives it a call where no input comes.</summary>
+    /// <summary>The kind of the timer that starts a turn when no input arrives.</summary>
     public const int Timer = 2;
 
     private const int CatchUpSteps = 2;
 
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(10);
 
-    // For what is later, a tick comes first.
+    // A later deadline needs no timer yet, because the periodic tick comes first.
     private static readonly TimeSpan Ahead = TimeSpan.FromMilliseconds(200);
 
     private readonly ReplicaCall _call;
@@ -64,8 +64,8 @@ internal sealed class WaitingRoom
 
     public UnservedWork Unserved { get; }
 
-    /// <summary>Follows members and workers; before anything is planned.</summary>
-    public void Follow()
+    /// <summary>Applies changes of members and workers. Call it before planning.</summary>
+    public void Refresh()
     {
         _demands.Follow();
         if (Backlog.TakeGone() is { } gone) Drop(gone);
@@ -84,7 +84,7 @@ internal sealed class WaitingRoom
         }
     }
 
-    /// <summary>Takes a message about slots or limits, and passes over any other.</summary>
+    /// <summary>Handles a message about slots or limits, and ignores any other.</summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
         switch (message)
@@ -105,7 +105,7 @@ internal sealed class WaitingRoom
         }
     }
 
-    /// <summary>A task or workflow whose time has come, or whose limits have news; null for none.</summary>
+    /// <summary>Takes a task or workflow whose deadline has passed or whose limits have changed. Returns null if there is none.</summary>
     public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? Gates.TakeMoved();
 
     /// <summary>Returns how many timers this turn may take. The steps of a burst are short, since a job needs several turns.</summary>
@@ -126,10 +126,10 @@ internal sealed class WaitingRoom
         _isInBurst = true;
     }
 
-    /// <summary>The first task in the queue for which a slot is in hand; null for none.</summary>
+    /// <summary>Takes the first queued task for which there is a slot credit. Returns null if there is none.</summary>
     public Turn? TakeTurn() => Queue.TakeNext(Credits);
 
-    /// <summary>The task neither waits nor runs.</summary>
+    /// <summary>Removes the task from all queues, and releases its limits.</summary>
     public void Leave(TaskRef task)
     {
         Retries.Remove(task);
@@ -138,7 +138,6 @@ internal sealed class WaitingRoom
         Breakers.Leave(task);
     }
 
-    /// <summary>Time has passed.</summary>
     public void Tend()
     {
         Queue.Tasks.Age(_call.Now.WallMs);
@@ -151,26 +150,25 @@ internal sealed class WaitingRoom
         Unserved.Tend();
     }
 
-    /// <summary>Sends what a call has to say; at its end.</summary>
-    public void Tell()
+    /// <summary>Sends the turn's messages about slots and limits, and sets the next timer.</summary>
+    public void EndTurn()
     {
         Backlog.EndTurn();
-        if (Backlog.IsBehind || Gates.IsBehind) CallNext();
+        if (Backlog.IsBehind || Gates.IsBehind) WakeNextTurn();
         _demands.Tell();
         _preemptions.Tell();
         Gates.Tell();
         Limits.Tell();
-        if (_demands.IsUnsettled) CallSoon();
-        if (Retries.NextTicks < _call.Now.After(Ahead)) CallAt(Retries.NextTicks);
+        if (_demands.IsUnsettled) WakeSoon();
+        if (Retries.NextTicks < _call.Now.After(Ahead)) WakeAt(Retries.NextTicks);
     }
 
-    /// <summary>Something is left for another call.</summary>
-    public void CallSoon() => CallAt(_call.Now.After(Soon));
+    public void WakeSoon() => WakeAt(_call.Now.After(Soon));
 
-    /// <summary>A long pass goes on as soon as the inputs have had their turn.</summary>
-    public void CallNext() => CallAt(_call.Now.Ticks);
+    /// <summary>Continues a long pass as soon as the pending inputs have been handled.</summary>
+    public void WakeNextTurn() => WakeAt(_call.Now.Ticks);
 
-    private void CallAt(long ticks)
+    private void WakeAt(long ticks)
     {
         ticks = Math.Max(ticks, _call.Now.Ticks + Now.TicksPerMs);
         if (_call.Now.Ticks >= _timerTicks || ticks < _timerTicks) _call.Outbox.SetTimer(new NodeTimer(Timer, 0, 0), _timerTicks = ticks);

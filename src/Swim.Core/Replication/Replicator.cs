@@ -255,7 +255,7 @@ internal sealed class Replicator
                 if (_lacked.OnTold(from, lacked.Buckets)) OnLacked();
                 break;
             case RepairOpen open:
-                if (open is { Asked: not null, Groups: null }) Acks.Doubt(from, open.Asked);
+                if (open is { Asked: not null, Groups: null }) Acks.OnLossReported(from, open.Asked);
                 Repairer.OnOpen(from, open);
                 break;
             case RepairGroups groups:

@@ -204,8 +204,8 @@ public sealed class RunState
     public void TouchAll()
     {
         _isAllTouched = true;
-        _memory?.Doubt();
-        Method?.Doubt();
+        _memory?.Invalidate();
+        Method?.Invalidate();
         Effects?.Changes.IsAll = true;
     }
 

@@ -63,7 +63,7 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
         call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self && !call.Placement.IsDown(owner));
 
     private bool IsWithAnother(int bucket) =>
-        OthersUp(bucket).Any(owner => replicator.Acks.IsWith(owner, bucket, store.Find(bucket)?.Sealed?.Version ?? 0));
+        OthersUp(bucket).Any(owner => replicator.Acks.IsReplicatedTo(owner, bucket, store.Find(bucket)?.Sealed?.Version ?? 0));
 
     private void GiveUp(Bucket bucket, Counted counted)
     {

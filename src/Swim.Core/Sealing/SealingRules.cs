@@ -32,7 +32,7 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
             // Only its planner can settle that, and does so as soon as it has the cells.
             var planner = call.Placement.PlannerOf(cells.Bucket, cells.Level);
             isToPlan |= planner == call.Self;
-            return planner != call.Self && acks.IsWith(planner, cells.Bucket, cells.Version);
+            return planner != call.Self && acks.IsReplicatedTo(planner, cells.Bucket, cells.Version);
         }
 
         bool MaySealTombstone(Cell tombstone) => tombstone.Timestamp.PhysicalMs <= endedByMs && !isInUse(tombstone.Key.Workflow)

@@ -374,7 +374,8 @@ internal sealed partial class KernelCluster
     private Action<StateKernel> PersistedUpTo(NodeId node, StateKernel kernel)
     {
         var position = kernel.Appended;
-        return k => k.OnPersisted(NowOf(node), position);
+        // The node may have restarted from a shorter log by then.
+        return k => k.OnPersisted(NowOf(node), Math.Min(position, k.Appended));
     }
 
     private void Deliver(NodeId from, SendToPeer send)

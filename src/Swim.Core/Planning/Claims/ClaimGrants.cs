@@ -19,10 +19,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Claims;
 
-/// <summary>
-/// Grants attempts. Every ready task goes into the queue first; when its turn comes there is a slot in hand that it may use, and only then
-/// it is settled who runs it.
-/// </summary>
+/// <summary>Grants attempts. Every ready task is queued first, and gets its executor only when a slot credit is available.</summary>
 internal sealed class ClaimGrants(
     ReplicaCall call, CellStore store, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends,
     Decisions decisions)
@@ -36,13 +33,13 @@ internal sealed class ClaimGrants(
 
     public OldestFirst Oldest { get; } = new(call, store, writes.Memory, claims, waiting.Retries);
 
-    /// <summary>Has the attempt wait: for its limits, and then in the queue for a slot.</summary>
+    /// <summary>Queues the attempt for a slot, once its limits allow it.</summary>
     public void Enqueue(NextAttempt next)
     {
         if (Admit(next) is { } terms) waiting.Queue.Enter(terms);
     }
 
-    /// <summary>Its turn has come: claims the attempt and dispatches it. One whose arguments cannot be made fails.</summary>
+    /// <summary>Claims and dispatches an attempt that has left the queue. The attempt fails if its arguments can't be resolved.</summary>
     public void Claim(NextAttempt next, Turn turn)
     {
         if (Admit(next) is not { } terms) return;
@@ -52,7 +49,7 @@ internal sealed class ClaimGrants(
         else FailUnstarted(next, terms.Failure ?? NoSlot(next.Task));
     }
 
-    /// <summary>The task is looked at again after that time, and holds nothing meanwhile.</summary>
+    /// <summary>Releases the task's limits, and plans the task again after the delay.</summary>
     public void Pause(WorkflowCells cells, TaskDefinition task, TimeSpan time)
     {
         waiting.Leave(new TaskRef(cells.Id, task.Index));
@@ -88,15 +85,15 @@ internal sealed class ClaimGrants(
     private bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => Oldest.HoldsBack(cells, task.Tool) && !cells.CleansUp(task)
         && !(writes.Memory.Overdraft.Has(cells) && majority.Find(cells.Id, task.Index) is not null);
 
-    // The steps of a method that is past its share wait only once a decision is due, since the failure of that tells of the cause.
+    // If a method exceeds its memory share, its steps are held only once a decision is due, whose failure shows the user the cause.
     private bool IsBlockedByMemory(WorkflowCells run) =>
         run.Method!.Journal.Work?.Ended.Count != 0 && writes.Memory.FailureOfWorkflow(run, 0) is not null;
 
-    // Null where the attempt has to wait for something else than a slot, or has got the votes that it waited for.
+    // Returns null if the attempt must wait for something other than a slot, or has just been granted by a majority vote.
     private TaskTerms? Admit(NextAttempt next)
     {
         var (cells, task, generation, number) = next;
-        if (TryHold(cells, task) || WaitsForLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
+        if (TryHold(cells, task) || TryHoldLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
         var terms = new TaskTerms(cells, task, call.Now);
         if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
         else if (terms.Failure is null && !waiting.Breakers.Lets(terms, number)) WaitForBreaker(terms, number);
@@ -105,7 +102,7 @@ internal sealed class ClaimGrants(
         return null;
     }
 
-    // Asked when it enters the queue and again at its turn, or queued tasks would still fail. It must hold no key that others need.
+    // The breaker is checked on entering and on leaving the queue. A held task releases its limits, which other tasks may need.
     private void WaitForBreaker(TaskTerms terms, int attempt)
     {
         waiting.Leave(terms.Ref);
@@ -113,8 +110,8 @@ internal sealed class ClaimGrants(
         waiting.Breakers.Hold(terms, attempt);
     }
 
-    // Who learns from the end of the attempt; null for nobody.
-    private Action<AttemptHealth>? LearnersOf(NextAttempt next, SlotSource slot)
+    // Returns the callbacks that report the outcome to the breaker, adaptive limits and learned placement, or null if none applies.
+    private Action<AttemptHealth>? OutcomeObserversOf(NextAttempt next, SlotSource slot)
     {
         var (cells, task, _, number) = next;
         if (cells.Level < LanguageLevel.OfFailures) return null;
@@ -132,7 +129,7 @@ internal sealed class ClaimGrants(
         if (majority.TakeWon(cells.Id, task.Index, generation, number) is not { } won)
             return !majority.IsUnderWay(cells.Id, task.Index, generation, number)
                 && majority.CanBeWon(cells, task.Index, generation, number);
-        // What it is given is settled now, and not when the votes were asked for.
+        // The arguments are resolved again, because results may have changed during the vote.
         if (Resolve(next) is { } arguments) Grant(next, new Order(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments));
         else waiting.Credits.Unhold(won.Slot);
         return false;
@@ -150,14 +147,14 @@ internal sealed class ClaimGrants(
     // Where votes are needed, the credit is set aside, and the task is planned anew once they are there.
     private void Claim(NextAttempt next, SlotSource slot, NodeId? home)
     {
-        if (Resolve(next) is not { } arguments || WaitsForLarge(next.Cells, next.Task)) return;
+        if (Resolve(next) is not { } arguments || TryHoldLarge(next.Cells, next.Task)) return;
         if (FirmClaims.MustBeFirm(next.Cells, next.Task)) Grant(next, new Order(slot, home, writes.Tick(), 0, arguments));
         else if (!next.NeedsVotes) Grant(next, new Order(slot, home, writes.Tick(), waiting.Credits.TryUse(slot), arguments));
         else if (waiting.Credits.TryHold(slot)) majority.Ask(next.Cells, next.Task.Index, next.Generation, next.Number, slot, home);
     }
 
-    // Asked again once the arguments are made: only then is the size of a workflow's first task known.
-    private bool WaitsForLarge(WorkflowCells cells, TaskDefinition task)
+    // Also called after the arguments are resolved, because only then is the size of a workflow's first task known.
+    private bool TryHoldLarge(WorkflowCells cells, TaskDefinition task)
     {
         if (!claims.Large.IsFullFor(cells) || majority.Find(cells.Id, task.Index) is not null) return false;
         Pause(cells, task, MemoryPause);
@@ -196,7 +193,7 @@ internal sealed class ClaimGrants(
         _effects.OnClaimed(cells, attempt, given);
         if (order.Home is { } home && home != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, home);
         var claim = claims.Watch(attempt, status);
-        claim.Learners = LearnersOf(next, order.Slot);
+        claim.Learners = OutcomeObserversOf(next, order.Slot);
         var dispatch = Dispatches.Of(call, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (task.IsReplayed) dispatch = decisions.Ask(cells, dispatch);
         claims.Large.Add(claim, cells);
@@ -227,7 +224,7 @@ internal sealed class ClaimGrants(
     {
         var (cells, task, generation, number) = next;
         if (task.IsReplayed && cells.Method!.Journal.Decisions.Count > 0) return new CallArguments(Decisions.NoArguments, null);
-        // Its result could not be stored, so it is not to have its effect.
+        // If there is no memory for the result, fail the task before it has any effect.
         var arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
             && !cells.IsStep
             ? new CallArguments(default, full)

@@ -48,12 +48,12 @@ internal static class Dispatches
     public static string TraceOf(WorkflowCells cells) =>
         cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
 
-    // A retry by hand that keeps the key goes on where the failed attempt was.
+    // A manual retry that keeps the idempotency key resumes from the failed attempt's checkpoint.
     private static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
     {
         if (!cells.MayHave(CellKind.TaskCheckpoint)) return null;
         var first = Math.Max(Generations.OfKey(cells, task.Index, attempt.Generation), Generations.Since(cells, task, attempt.Generation));
-        // By the cells, since there may be billions of generations between.
+        // Iterate over cells, because the range can span billions of generations.
         return cells.OfTask(CellKind.TaskCheckpoint, task.Index).Select(static cell => (int)cell.Key.Subkey.B).Reverse()
             .Where(generation => generation == attempt.Generation || (generation >= first && generation < attempt.Generation))
             .Select(generation => TaskCheckpoint.Of(cells, attempt with { Generation = generation }))

@@ -35,7 +35,8 @@ internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jo
     /// <summary>Time has passed, or a job is done.</summary>
     public void Tend()
     {
-        if (_isRunning || _line.FindIndex(waiter => !waiter.IsNeeded() || Fits(waiter) || IsInVain(waiter)) is not (>= 0 and var at)) return;
+        if (_isRunning) return;
+        if (_line.FindIndex(waiter => !waiter.IsNeeded() || Fits(waiter) || HasTimedOut(waiter)) is not (>= 0 and var at)) return;
         var next = _line[at];
         _line.RemoveAt(at);
         // Each gets its answer from a job, and so in a turn of its own.
@@ -46,7 +47,7 @@ internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jo
 
     private bool Fits(Waiter waiter) => store.Commons.Use.CanLoad(waiter.Bytes);
 
-    private bool IsInVain(Waiter waiter) => call.Now.Since(Math.Max(waiter.SinceTicks, _lastReadTicks)) >= Patience;
+    private bool HasTimedOut(Waiter waiter) => call.Now.Since(Math.Max(waiter.SinceTicks, _lastReadTicks)) >= Patience;
 
     private void Run(ReadPacks job, long bytes, Action<PacksRead?> then)
     {

@@ -7,19 +7,18 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// How far this node's own writes have spread: for each bucket and owner, up to which of them it holds on disk. From it follow
-/// the ack levels, and which pushes went unanswered.
+/// Pushes this node's writes, and tracks which writes each owner has on disk. Durability levels and garbage collection rely on it, so it
+/// must never overstate what a peer has. Forgetting progress is safe, because repair finds it again.
 /// </summary>
 internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 {
     private readonly Dictionary<(int Bucket, NodeId Peer), Progress> _progress = [];
-    private readonly Dictionary<int, ulong> _written = [];
     private readonly HashSet<NodeId> _heard = [];
 
-    // Those of _progress where something sent is not acked yet: few, while _progress has every bucket ever written.
+    // Exactly the keys of _progress where Answered < Sent. Timeout checks scan these few instead of every bucket.
     private readonly HashSet<(int Bucket, NodeId Peer)> _unanswered = [];
 
-    /// <summary>Sends this call's own frames to every other owner that is up, one message per owner. Gives those that spread by gossip instead.</summary>
+    /// <summary>Sends the turn's frames to the other acting owners. Returns the frames that must spread by gossip instead.</summary>
     public IReadOnlyList<DeltaFrame> Push(IReadOnlyList<DeltaFrame> frames)
     {
         if (frames.Count == 0) return [];
@@ -27,7 +26,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         var byPeer = new SortedDictionary<NodeId, List<DeltaFrame>>();
         foreach (var frame in frames)
         {
-            _written[frame.Bucket] = frame.SeqTo;
+            Invariant.Holds(frame.Writer == store.Writer, "acknowledgments count the writes of the current writer ID only");
             var isGossiped = call.Gossips(frame.Bucket);
             if (isGossiped) (gossip ??= []).Add(frame);
             foreach (var peer in call.Placement.ActingOwners(frame.Bucket))
@@ -39,10 +38,10 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
                     list.Add(frame);
                 }
 
-                var progress = Of(frame.Bucket, peer);
+                var progress = ProgressOf(frame.Bucket, peer);
                 if (progress.Sent == progress.Answered) progress.SentTicks = call.Now.Ticks;
                 progress.Sent = frame.SeqTo;
-                Note(frame.Bucket, peer, progress);
+                UpdateUnanswered(frame.Bucket, peer, progress);
             }
         }
 
@@ -50,15 +49,15 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         (List<DeltaFrame> Frames, List<PushCells> Messages) last = ([], []);
         foreach (var (peer, list) in byPeer)
         {
-            if (!list.SequenceEqual(last.Frames, ReferenceEqualityComparer.Instance)) last = (list, [.. Messages(list)]);
+            if (!list.SequenceEqual(last.Frames, ReferenceEqualityComparer.Instance)) last = (list, [.. SplitIntoMessages(list)]);
             foreach (var message in last.Messages) call.Send(peer, message);
         }
 
         return gossip ?? [];
     }
 
-    // One message, unless that were a large one: what is large does not hold up the rest of its lane.
-    private static IEnumerable<PushCells> Messages(List<DeltaFrame> frames)
+    // Limits the size of a message, so that it doesn't delay the others on its stream.
+    private static IEnumerable<PushCells> SplitIntoMessages(List<DeltaFrame> frames)
     {
         var (bytes, part) = (0L, new List<DeltaFrame>());
         foreach (var frame in frames)
@@ -78,15 +77,14 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         yield return new PushCells(part);
     }
 
-    /// <summary>An owner has answered a push.</summary>
     public void OnAck(NodeId peer, PushAck ack)
     {
         OnAck(peer, ack.Bucket, ack.Writer, ack.SeenUpTo);
         if (ack.Writer != store.Writer || ack.BeyondGap == default) return;
-        var progress = Of(ack.Bucket, peer);
+        var progress = ProgressOf(ack.Bucket, peer);
         progress.BeyondGap = progress.BeyondGap.Merge(ack.BeyondGap);
         progress.SentTicks = call.Now.Ticks;
-        Note(ack.Bucket, peer, progress);
+        UpdateUnanswered(ack.Bucket, peer, progress);
     }
 
     /// <summary>An owner has this node's writes of the bucket on disk up to <paramref name="seen"/>.</summary>
@@ -94,57 +92,57 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     {
         _heard.Add(peer);
         if (writerId != store.Writer) return;
-        var progress = Of(bucket, peer);
+        var progress = ProgressOf(bucket, peer);
         if (seen == progress.Acked) return;
-        // One that has seen less than before gave the bucket away meanwhile, and holds it no longer.
+        // A lower acknowledgment means that the peer may have dropped the bucket, so its earlier ones no longer count.
         if (seen < progress.Acked) (progress.EqualAt, progress.BeyondGap) = (-1, default);
         progress.Acked = seen;
         progress.SentTicks = call.Now.Ticks;
-        Note(bucket, peer, progress);
+        UpdateUnanswered(bucket, peer, progress);
     }
 
-    /// <summary>The owner holds, on its disk, all that this node does of the bucket now.</summary>
+    /// <summary>Records that repair has found the peer's durable copy of the bucket equal to this node's current one.</summary>
     public void OnEqual(NodeId peer, Bucket bucket)
     {
-        var progress = Of(bucket.Number, peer);
-        progress.EqualAt = bucket.Version;
+        ProgressOf(bucket.Number, peer).EqualAt = bucket.Version;
         OnAck(peer, bucket.Number, store.Writer, bucket.Context.SeenUpTo(store.Writer));
     }
 
-    /// <summary>True when every home owner of the bucket, down or not, was found to hold all that this node did at that version of it.</summary>
+    /// <summary>True if every home owner, up or down, is known to have all that this node had at that version of the bucket.</summary>
     public bool IsEverywhere(int bucket, long version)
     {
         foreach (var home in call.Placement.Map.HomeOwners(bucket))
         {
-            if (home != call.Self && !IsWith(home, bucket, version)) return false;
+            if (home != call.Self && !IsReplicatedTo(home, bucket, version)) return false;
         }
 
         return true;
     }
 
-    /// <summary>The same for one other member.</summary>
-    public bool IsWith(NodeId peer, int bucket, long version) =>
+    /// <summary>True if the peer is known to have all that this node had at that version of the bucket.</summary>
+    public bool IsReplicatedTo(NodeId peer, int bucket, long version) =>
         _progress.TryGetValue((bucket, peer), out var progress) && progress.EqualAt >= version;
 
     /// <summary>The level that all writes in a workflow have reached.</summary>
     public AckLevel LevelOf(WorkflowCells cells) => LevelOf(cells.Bucket, cells.LastWrites);
 
     /// <summary>
-    /// The level that these writes in a bucket have reached: for K each of them is with two acting owners, not necessarily the same two. This node's disk counts.
+    /// Returns the durability level of these writes. For K, each write must be on enough acting owners, though not necessarily the same
+    /// ones. This node always counts, because replies are held until its own log is durable.
     /// </summary>
     public AckLevel LevelOf(int bucket, ReadOnlySpan<LastWrite> writes)
     {
         var homes = call.Placement.Map.HomeOwners(bucket);
-        var homesWithIt = 0;
+        var copies = 0;
         foreach (var home in homes)
         {
-            if (Has(home, bucket, writes)) homesWithIt++;
+            if (Has(home, bucket, writes)) copies++;
         }
 
-        // On a ring without members there is nobody to have it.
-        if (homesWithIt == homes.Length && homes.Length > 0) return AckLevel.All;
-        if (IsWithActing(bucket, writes)) return AckLevel.K;
-        return homesWithIt > 0 ? AckLevel.Local : AckLevel.Hinted;
+        // An empty ring must not count as "all owners".
+        if (copies == homes.Length && homes.Length > 0) return AckLevel.All;
+        if (HasEnoughCopies(bucket, writes)) return AckLevel.K;
+        return copies > 0 ? AckLevel.Local : AckLevel.Hinted;
     }
 
     /// <summary>True where an owner is down and all that act have these writes, so that waiting cannot raise their level.</summary>
@@ -160,7 +158,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         return placement.Acts(bucket);
     }
 
-    /// <summary>Gives the owners that owe an acknowledgement and have sent none since the last call.</summary>
+    /// <summary>Returns the owners that owe an acknowledgment and have sent none since the last call.</summary>
     public SortedSet<NodeId> TakeSilent()
     {
         SortedSet<NodeId> silent = [.. _unanswered.Select(static one => one.Peer).Where(peer => !_heard.Contains(peer))];
@@ -168,7 +166,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         return silent;
     }
 
-    /// <summary>Owners that are up and have not answered a push for too long, with the bucket; each is given once per timeout.</summary>
+    /// <summary>Returns the pushes to live owners that have timed out, and restarts their timeouts.</summary>
     public List<(int Bucket, NodeId Peer)> TakeOverdue()
     {
         var overdue = new List<(int, NodeId)>();
@@ -185,45 +183,39 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         return overdue;
     }
 
-    /// <summary>The writer id changed: nothing written under the new one was sent.</summary>
+    /// <summary>Must be called when the writer ID changes, because sequence numbers start again.</summary>
     public void Reset()
     {
         _progress.Clear();
         _unanswered.Clear();
-        _written.Clear();
     }
 
-    /// <summary>The bucket was dropped: what others have of it is to be learned anew.</summary>
+    /// <summary>Must be called when this node drops or loses a bucket, because the recorded versions refer to the old copy.</summary>
     public void Forget(int bucket)
     {
         foreach (var key in _progress.Keys.Where(key => key.Bucket == bucket).ToList()) Forget(key);
-        _written.Remove(bucket);
     }
 
-    /// <summary>
-    /// The owners changed: one that does not hold a bucket any more may drop it, and one that began a new life may have another disk. What that has, its
-    /// repair tells anew.
-    /// </summary>
+    /// <summary>Forgets former owners, which may drop the bucket, and restarted peers, which may have a new disk.</summary>
     public void OnPlacement(Placement? previous)
     {
-        foreach (var key in _progress.Keys.Where(key => !Holds(key.Peer, key.Bucket) || IsAnew(key.Peer)).ToList()) Forget(key);
+        foreach (var key in _progress.Keys.Where(key => !Holds(key.Peer, key.Bucket) || HasRestarted(key.Peer)).ToList()) Forget(key);
 
         bool Holds(NodeId peer, int bucket) => call.Placement.Holds(peer, bucket) && call.Placement.Find(peer) is not null;
-        bool IsAnew(NodeId peer) => previous is not null && previous.EpochOf(peer) != call.Placement.EpochOf(peer) && !call.Placement.IsDown(peer);
+        bool HasRestarted(NodeId peer) =>
+            previous is not null && previous.EpochOf(peer) != call.Placement.EpochOf(peer) && !call.Placement.IsDown(peer);
     }
 
-    /// <summary>The member says that it may lack writes of these buckets, whatever it said before: its own too.</summary>
-    public void Doubt(NodeId peer, BucketSet buckets)
+    /// <summary>The peer may lack any write in these buckets, including its own and those that it has acknowledged.</summary>
+    public void OnLossReported(NodeId peer, BucketSet buckets)
     {
         foreach (var bucket in buckets.Members) Forget((bucket, peer));
-        foreach (var bucket in store.WorkflowBuckets.Where(bucket => buckets.Contains(bucket.Number))) Of(bucket.Number, peer).DoubtedAt = bucket.Version;
+        foreach (var bucket in store.WorkflowBuckets.Where(bucket => buckets.Contains(bucket.Number)))
+            ProgressOf(bucket.Number, peer).LossReportedAt = bucket.Version;
     }
 
     /// <summary>True when the owner is known to have these writes of this node on its disk.</summary>
     public bool IsOnDisk(NodeId owner, int bucket, WriteRange own) => _progress.GetValueOrDefault((bucket, owner))?.Has(own) == true;
-
-    /// <summary>The last own write of the bucket.</summary>
-    public ulong Written(int bucket) => _written.GetValueOrDefault(bucket);
 
     private void Forget((int Bucket, NodeId Peer) key)
     {
@@ -231,7 +223,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         _unanswered.Remove(key);
     }
 
-    private bool IsWithActing(int bucket, ReadOnlySpan<LastWrite> writes)
+    private bool HasEnoughCopies(int bucket, ReadOnlySpan<LastWrite> writes)
     {
         var acting = call.Placement.ActingOwners(bucket);
         foreach (ref readonly var write in writes)
@@ -262,18 +254,19 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 
     private bool Has(NodeId owner, Progress? progress, in LastWrite write)
     {
-        if (write.Writer == store.Writer) return progress is not null && (progress.Has(write.Range) || progress.EqualAt >= write.Version);
-        // What a node wrote came from its disk.
-        return progress is null ? write.Node == owner : progress.EqualAt >= write.Version || (write.Node == owner && progress.DoubtedAt < write.Version);
+        if (progress?.EqualAt >= write.Version) return true;
+        if (write.Writer == store.Writer) return progress?.Has(write.Range) == true;
+        // A node sends its own writes only from its disk, so it has them unless it has reported a loss since.
+        return write.Node == owner && (progress is null || progress.LossReportedAt < write.Version);
     }
 
-    private void Note(int bucket, NodeId peer, Progress progress)
+    private void UpdateUnanswered(int bucket, NodeId peer, Progress progress)
     {
         if (progress.Answered < progress.Sent) _unanswered.Add((bucket, peer));
         else _unanswered.Remove((bucket, peer));
     }
 
-    private Progress Of(int bucket, NodeId peer)
+    private Progress ProgressOf(int bucket, NodeId peer)
     {
         if (!_progress.TryGetValue((bucket, peer), out var progress)) _progress[(bucket, peer)] = progress = new Progress();
         return progress;
@@ -282,15 +275,20 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     private sealed class Progress
     {
         public ulong Sent { get; set; }
+        public long SentTicks { get; set; }
+
+        // The peer has this node's writes on disk up to Acked, and those in BeyondGap. Repair can raise Acked above Sent.
         public ulong Acked { get; set; }
         public WriteRange BeyondGap { get; set; }
 
-        // An owner that tells of a gap is about to close it itself.
+        // A peer that reports a gap repairs it itself, so the push isn't overdue.
         public ulong Answered => Math.Max(Acked, BeyondGap.Last);
 
+        // The peer's disk has every cell, of any writer, that was here at this Bucket.Version. Must return to -1 if it may have lost any.
         public long EqualAt { get; set; } = -1;
-        public long DoubtedAt { get; set; } = -1;
-        public long SentTicks { get; set; }
+
+        // The Bucket.Version when the peer last reported a loss, or -1. It may lack even its own writes that had arrived here by then.
+        public long LossReportedAt { get; set; } = -1;
 
         public bool Has(WriteRange writes) => Acked >= writes.Last || BeyondGap.Covers(writes);
     }

@@ -38,7 +38,7 @@ internal sealed class RunMemory
     public (ulong Stamp, long Ticks) SeenAhead { get; set; }
 
     /// <summary>Another node may have planned meanwhile.</summary>
-    public void Doubt() => (NewEvents, Tree) = (null, null);
+    public void Invalidate() => (NewEvents, Tree) = (null, null);
 
     public void OnEvent(ulong name) => NewEvents?.Add(name);
 }

@@ -74,7 +74,7 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     {
         _chain?.OnCell(key);
         _journal?.OnCell(key);
-        if (key.Kind == CellKind.ForcedCancel) Doubt();
+        if (key.Kind == CellKind.ForcedCancel) Invalidate();
         return key.Kind is CellKind.Term or CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk or CellKind.Event
             or CellKind.ForcedCancel;
     }
@@ -85,7 +85,7 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     }
 
     /// <summary>Another node may have planned meanwhile.</summary>
-    public void Doubt() => _journal?.Work = null;
+    public void Invalidate() => _journal?.Work = null;
 }
 
 /// <summary>An attempt of a workflow method, the term in which it was claimed, and what it was told.</summary>
