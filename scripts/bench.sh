@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # A benchmark on one node, then on three that replicate:
-#   scripts/bench.sh peers [PART...]                             an application against 0.4.0 and other engines, as ratios
+#   scripts/bench.sh peers [PART...]                             an application against 0.5.0 and other engines, as ratios
 #                                                               parts: one, three, fresh, even, sustained, waiting, million, burst, idle,
-#                                                               defaults, methods, hangfire, bullmq, restate, dbos, temporal
+#                                                               defaults, methods, hangfire, bullmq, restate, dbos, temporal,
+#                                                               bulk (job batches, against Graphile Worker), bulk-three (on three nodes),
+#                                                               regression (single jobs, DAGs and workflow methods; included in one)
 #   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight:
 #                                                               as built-in tools, as handlers in the nodes, and in a worker process
 #   scripts/bench.sh workers                                     finding one of 10,000 workers; progress from a worker to a client
@@ -66,7 +68,7 @@ if [[ $NAME == peers ]]; then
   today="$(tests/peers/build.sh)"
   last=none
   for part in "${2:-all}" "${@:3}"; do
-    if [[ $part != defaults && $part != methods ]]; then last="$(tests/peers/build.sh 44e02af)"; fi
+    if [[ $part != defaults && $part != methods ]]; then last="$(tests/peers/build.sh 5b071e7c)"; fi
   done
   dotnet build-server shutdown >/dev/null
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll peers "$COMMIT" "$WORK" "$today" "$last" \

@@ -51,6 +51,17 @@ if (args is ["peers", var ofToday, var scratch, var newLoad, var lastLoad, var p
     return peers.NotRun.Count == 0 && ratios.All(measure => measure.IsReached) ? 0 : 1;
 }
 
+// swim-bench bulk DIRECTORY JOBS BYTES swim-load.dll INSTANCES, or swim-bench bulk DIRECTORY JOBS BYTES serve.sh graphile
+if (args is ["bulk", var bulkData, var bulkJobs, var bulkBytes, var bulkProgram, var bulkInstances])
+{
+    var bulk = new PeersBenchmark(bulkData, today: bulkProgram, last: "", peerScript: bulkProgram);
+    var rates = await bulk.RunBulkAloneAsync(
+        int.Parse(bulkJobs, CultureInfo.InvariantCulture), int.Parse(bulkBytes, CultureInfo.InvariantCulture),
+        bulkInstances == "graphile" ? null : int.Parse(bulkInstances, CultureInfo.InvariantCulture));
+    Report.Write(Console.Out, "bulk", "unknown", rates, bulk.NotRun);
+    return bulk.NotRun.Count == 0 ? 0 : 1;
+}
+
 if (args is ["restore", var backupFile, var restoredData])
 {
     RestoreProcess.Serve(backupFile, restoredData);

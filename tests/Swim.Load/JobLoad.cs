@@ -12,12 +12,7 @@ internal static class JobLoad
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
 
-    private static readonly JobOptions Retried = new()
-    {
-#if !OLDER
-        Backoff = Day,
-#endif
-    };
+    private static readonly JobOptions Retried = new() { Backoff = Day };
 
     /// <summary>Starts that work, or returns null if it is not one of these. A backlog is named <c>KIND/COUNT</c>.</summary>
     public static Task? Start(SwimClient client, string work, int number) => work switch
@@ -48,9 +43,7 @@ internal static class JobLoad
         Key = $"order-{number}",
         ConcurrencyKey = $"customer-{number}",
         Labels = new Dictionary<string, string> { ["order"] = $"{number}" },
-#if !OLDER
         Headers = new Dictionary<string, string> { ["tenant"] = $"{number}" },
-#endif
     };
 
     private static async Task CallAsync(SwimClient client, int number, JobOptions? options)

@@ -8,9 +8,10 @@ using Swim.Node;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
-// An application under load, for `scripts/bench.sh peers`. It is also built with the packages of older releases, without Sequences.cs.
+// An application under load, for `scripts/bench.sh peers`. It is also built with the packages of the last release.
 //   swim-load node DIRECTORY [SEED]   a node with a handler; its load goes through its own client
 //   swim-load app DIRECTORY [SEED]    the same with the default slots and console logging
+//   swim-load bulk DIRECTORY [SEED]   a web application that enqueues jobs in batches
 //   swim-load client HOST:PORT        the load alone, over gRPC
 //   swim-load idle [DIRECTORY]        a web application that does nothing, with or without a node
 const string Job = """{"tasks":[{"id":"a","tool":"load:noop"}]}""";
@@ -23,6 +24,7 @@ const string Dag = """
 await (args[0] switch
 {
     "idle" => IdleApplication.RunAsync(args.ElementAtOrDefault(1)),
+    "bulk" => BulkApplication.RunAsync(args[1], args[2..]),
     "client" => ServeAsClientAsync(args[1]),
     _ => ServeAsNodeAsync(args[1], args[2..], hasDefaults: args[0] == "app"),
 });
@@ -39,9 +41,7 @@ static async Task ServeAsNodeAsync(string directory, string[] seeds, bool hasDef
     if (hasDefaults) builder.Logging.AddConsole(static console => console.LogToStandardErrorThreshold = LogLevel.Trace);
     builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (directory, 0, seeds))
         .Configure(worker => worker.Slots = hasDefaults ? worker.Slots : 64)
-#if !OLDER
         .AddTasks<Sequences.Counter>().AddWorkflows<Sequences>()
-#endif
         .AddTasks<JobLoad.Handlers>()
         .AddTask("load:noop", static () => Task.FromResult(1));
     using var host = builder.Build();
@@ -53,12 +53,7 @@ static async Task ServeAsNodeAsync(string directory, string[] seeds, bool hasDef
 
 static Task RunAsync(SwimClient client, string work, int number) => work is "job" or "dag"
     ? RunDocumentAsync(client, work, number)
-    : JobLoad.Start(client, work, number)
-#if OLDER
-        ?? throw new ArgumentException($"There is no work '{work}'.", nameof(work));
-#else
-        ?? Sequences.RunAsync(client, work, number);
-#endif
+    : JobLoad.Start(client, work, number) ?? Sequences.RunAsync(client, work, number);
 
 static async Task RunDocumentAsync(SwimClient client, string work, int number)
 {

@@ -29,7 +29,6 @@ echo "Packing ${COMMIT:-this checkout}, and building an application with it." >&
 for project in Swim.Core Swim.Client Swim.Node; do dotnet pack "$checkout/src/$project" -o "$work/feed" "${quiet[@]}" >&2; done
 mkdir "$work/app"
 cp tests/Swim.Load/*.cs "$work/app"
-if [[ -n $COMMIT ]]; then rm "$work/app/Sequences.cs"; fi
 cat >"$work/app/swim-load.csproj" <<XML
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
@@ -37,7 +36,6 @@ cat >"$work/app/swim-load.csproj" <<XML
     <TargetFramework>net10.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <Nullable>enable</Nullable>
-    <DefineConstants>${COMMIT:+OLDER}</DefineConstants>
     <RestoreAdditionalProjectSources>$work/feed</RestoreAdditionalProjectSources>
     <RestorePackagesPath>$work/packages</RestorePackagesPath>
   </PropertyGroup>

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # tests/peers/serve.sh hangfire|bullmq|restate|dbos|temporal DIRECTORY: starts that engine on loopback, and runs rounds of load on it as
 # tests/Swim.Load/Rounds.cs describes, until standard input ends. Where a program is missing, the first line says so.
+# tests/peers/serve.sh graphile DIRECTORY: the same, with the protocol of tests/Swim.Load/BulkApplication.cs.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../eng/env.sh"
 source "$ROOT/eng/cluster.sh"
@@ -72,6 +73,12 @@ dbos() {
   node "$HERE/node/dbos.mjs" "$PORT"
 }
 
+graphile() {
+  install_modules
+  start_postgres
+  node "$HERE/node/graphile.mjs" "$PORT"
+}
+
 bullmq() {
   need redis-server "Debian's redis-server"
   install_modules
@@ -102,6 +109,7 @@ case "$1" in
   bullmq) bullmq ;;
   restate) restate ;;
   dbos) dbos ;;
+  graphile) graphile ;;
   temporal) temporal_dev ;;
   *) lacks "there is no engine $1" ;;
 esac

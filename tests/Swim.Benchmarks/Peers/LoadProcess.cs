@@ -62,6 +62,13 @@ internal sealed class LoadProcess : IDisposable
         return JsonSerializer.Deserialize<Round>(await ReadAsync(), JsonSerializerOptions.Web)!;
     }
 
+    /// <summary>Stores jobs of the bulk workload. Returns the IDs of the jobs that the process has run since the previous call.</summary>
+    public async Task<int[]> StoreAsync(int firstId, int count, int bytes)
+    {
+        await _process.StandardInput.WriteLineAsync(FormattableString.Invariant($"{firstId} {count} {bytes}"));
+        return JsonSerializer.Deserialize<int[]>(await ReadAsync())!;
+    }
+
     /// <summary>Ends it as a crash would.</summary>
     public Task KillAsync()
     {

@@ -21,7 +21,7 @@ internal sealed partial class PeersBenchmark
         await RunPartAsync(async () =>
         {
             var before = await RestartAsync(last, "older_", bytesMax: null);
-            Add("waiting/restart_to_older", await RestartAsync(today, "", bytesMax: 1_200) / before, "times", Better.Lower, 1.0 / 3);
+            Add("waiting/restart_to_older", await RestartAsync(today, "", bytesMax: 1_200) / before, "times", Better.Lower, RegressionMax);
         });
     }
 

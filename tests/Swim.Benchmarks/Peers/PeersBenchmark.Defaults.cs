@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Swim.Benchmarks.Peers;
 
 // This part measures EnqueueAsync with the default settings of Swim and of an ASP.NET Core application.
@@ -36,10 +38,13 @@ internal sealed partial class PeersBenchmark
         Add("defaults/three/p50_ms", figures[1].P50Ms, "ms", Better.Lower);
     }
 
-    private Task<LoadProcess> StartWithDefaultsAsync(params string[] seeds)
+    private Task<LoadProcess> StartWithDefaultsAsync(params string[] seeds) =>
+        StartAsync(DefaultStartOf(today, ["app", NewDirectory(), .. seeds]));
+
+    private static ProcessStartInfo DefaultStartOf(string load, params string[] arguments)
     {
-        var start = StartOf(today, hasProfiles: true, ["app", NewDirectory(), .. seeds]);
+        var start = StartOf(load, hasProfiles: true, arguments);
         start.Environment["DOTNET_gcServer"] = "1";
-        return StartAsync(start);
+        return start;
     }
 }

@@ -23,12 +23,12 @@ internal sealed partial class PeersBenchmark
             now.Add(await IdleCostAsync(today, NewDirectory()));
         }
 
-        Compare("start_cpu", "ms", static cost => cost.StartMs, 0.5);
+        Compare("start_cpu", "ms", static cost => cost.StartMs, RegressionMax);
         Compare("cpu_after_4_s", "ms", static cost => cost.RestedMs);
-        Compare("resident", "MiB", static cost => cost.ResidentMib, 0.5);
+        Compare("resident", "MiB", static cost => cost.ResidentMib, RegressionMax);
         Compare("resident_without_files", "MiB", static cost => cost.ResidentMib - cost.FileMib);
         Compare("first_job", "ms", static cost => cost.FirstJobMs);
-        Compare("directory", "MiB", static cost => cost.DirectoryMib, 0.1);
+        Compare("directory", "MiB", static cost => cost.DirectoryMib, RegressionMax);
 
         void Compare(string name, string unit, Func<IdleCost, double> read, double? target = null)
         {

@@ -13,6 +13,10 @@ namespace Swim.Benchmarks.Peers;
 internal sealed partial class PeersBenchmark(string directory, string today, string last, string peerScript)
 {
     private const int InFlight = 64;
+
+    // The highest cost, relative to the last release, that counts as unchanged. The margin allows for noise.
+    private const double RegressionMax = 1.1;
+
     private static readonly string[] Works = ["job", "dag"];
 
     private static readonly (string Name, string Work, double? Aim)[] Peers =
@@ -27,7 +31,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
     public static IReadOnlyList<string> Parts { get; } =
         [
         "defaults", "one", "three", "fresh", "even", "sustained", "waiting", "million", "burst", "idle", "methods",
-        .. Peers.Select(static peer => peer.Name).Distinct(),
+        "regression", "bulk", "bulk-three", .. Peers.Select(static peer => peer.Name).Distinct(),
     ];
 
     /// <summary>The engines that could not be run, each with the reason.</summary>
@@ -36,6 +40,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
     public async Task<IReadOnlyList<Measure>> RunAsync(IReadOnlyCollection<string> parts)
     {
         if (parts.Contains("defaults")) await DefaultsAsync();
+        if (parts.Contains("regression") || parts.Contains("one")) await RegressionAsync();
         if (parts.Contains("one")) await OneNodeAsync();
         if (parts.Contains("three")) await RunPartAsync(ThreeNodesAsync);
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh", hasProfiles: false));
@@ -47,6 +52,8 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         if (parts.Contains("burst")) await BurstsAsync();
         if (parts.Contains("methods")) await MethodsAsync();
         if (parts.Contains("idle")) await IdleAsync();
+        if (parts.Contains("bulk")) await BulkAsync();
+        if (parts.Contains("bulk-three")) await BulkThreeAsync();
         await OthersAsync(parts);
         return _measures;
     }
@@ -59,14 +66,23 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         }
         finally
         {
-            while (_running.TryPop(out var process)) process.Dispose();
+            StopAll();
         }
     }
 
+    private void StopAll()
+    {
+        while (_running.TryPop(out var process)) process.Dispose();
+    }
+
     // Each work gets new nodes, or one version would be measured while it writes its first history files.
+    private async Task RegressionAsync()
+    {
+        foreach (var work in Works.Concat([EnqueuedCall, FiveInMethod])) await RunPartAsync(() => InProcessAsync(work));
+    }
+
     private async Task OneNodeAsync()
     {
-        foreach (var work in Works.Append("call")) await RunPartAsync(() => InProcessAsync(work));
         foreach (var work in Works) await RunPartAsync(() => ThroughGrpcAsync(work));
         await RunPartAsync(KeyedAsync);
     }
@@ -74,7 +90,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
     private async Task InProcessAsync(string work)
     {
         var (before, now) = (new Engine([await StartNodeAsync(last)]), new Engine([await StartNodeAsync(today)]));
-        await CompareCostAsync("one", before, now, share: 2.0 / 3, [work]);
+        await CompareCostAsync("one", before, now, [work]);
         await CompareLatencyAsync(work, before, now);
     }
 
@@ -87,13 +103,13 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
 
         // The warm-up watches only the client, and a node compiles for longer.
         await Engine.AlternateAsync(work, (before, InFlight), (now, InFlight));
-        await CompareCostAsync("grpc", before, now, share: null, [work]);
+        await CompareCostAsync("grpc", before, now, [work]);
     }
 
     private async Task ThreeNodesAsync()
     {
         var three = await StartThreeAsync(today);
-        await CompareCostAsync("three", await StartThreeAsync(last), three, share: null, Works);
+        await CompareCostAsync("three", await StartThreeAsync(last), three, Works);
         var one = new Engine([await StartNodeAsync(today)]);
         await one.WarmAsync(Works);
         foreach (var work in Works)
@@ -150,7 +166,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         Add($"{id}/rate_ratio", figures[1].PerSecond / figures[0].PerSecond, "times", Better.Higher, aim);
     }
 
-    private async Task CompareCostAsync(string setting, Engine before, Engine now, double? share, string[] works)
+    private async Task CompareCostAsync(string setting, Engine before, Engine now, string[] works)
     {
         await before.WarmAsync(works);
         await now.WarmAsync(works);
@@ -160,12 +176,13 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
             var (old, own, id) = (figures[0], figures[1], $"{setting}/{work}");
             Add($"{id}/older_cpu_ms", old.ProcessorMs, "ms", Better.Lower);
             Add($"{id}/cpu_ms", own.ProcessorMs, "ms", Better.Lower);
-            Add($"{id}/cpu_to_older", own.ProcessorMs / old.ProcessorMs, "times", Better.Lower, share);
+            Add($"{id}/cpu_to_older", own.ProcessorMs / old.ProcessorMs, "times", Better.Lower, RegressionMax);
             Add($"{id}/older_per_s", old.PerSecond, "wf/s", Better.Higher);
             Add($"{id}/per_s", own.PerSecond, "wf/s", Better.Higher);
+            Add($"{id}/rate_to_older", own.PerSecond / old.PerSecond, "times", Better.Higher, 1 / RegressionMax);
             if (setting != "one") continue;
             Add($"{id}/older_allocated_kb", old.AllocatedKB, "kB", Better.Lower);
-            Add($"{id}/allocated_kb", own.AllocatedKB, "kB", Better.Lower, work == "dag" ? null : 30);
+            Add($"{id}/allocated_kb", own.AllocatedKB, "kB", Better.Lower, work is "job" or EnqueuedCall ? 30 : null);
         }
     }
 
@@ -174,7 +191,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         var figures = await Engine.AlternateAsync(work, (before, 1), (now, 1));
         Add($"alone/{work}/older_p50_ms", figures[0].P50Ms, "ms", Better.Lower);
         Add($"alone/{work}/p50_ms", figures[1].P50Ms, "ms", Better.Lower);
-        Add($"alone/{work}/p50_ratio", figures[0].P50Ms / figures[1].P50Ms, "times", Better.Higher);
+        Add($"alone/{work}/p50_ratio", figures[0].P50Ms / figures[1].P50Ms, "times", Better.Higher, 1 / RegressionMax);
     }
 
     private async Task<Engine> StartThreeAsync(string load)
