@@ -239,6 +239,8 @@ public sealed partial class WorkflowCells
 
     internal bool HasTaskWithTwoResults => _cells.HasTwoOfOneTask(CellKind.Result);
 
+    internal bool HasTwoResults(ulong task) => _cells.HasTwoOfOneTask(CellKind.Result, task, task);
+
     /// <summary>The results of a task, winner or not, of all its generations.</summary>
     public IEnumerable<Cell> ResultsOf(int task) => new OrSet(_cells, task).Elements;
 

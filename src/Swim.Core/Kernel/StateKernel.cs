@@ -185,7 +185,6 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// <summary>The log is durable up to <paramref name="position"/>.</summary>
     public void OnPersisted(Now now, long position)
     {
-        Invariant.Holds(position <= Appended, "the log confirms only records that were appended");
         _held.OnPersisted(position);
         Release();
         AfterInput(now);

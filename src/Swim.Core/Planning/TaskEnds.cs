@@ -36,7 +36,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
     public void Fail(WorkflowId workflow, int task, TaskStatus status, string code, string message)
     {
         // Only its own decision fails a workflow method.
-        if (store.Find(workflow) is { Definition: { } definition } root && definition.Tasks[task].IsReplayed)
+        if (store.Find(workflow) is { Definition: { Kind: WorkflowKind.Method } definition } root && task == definition.Tasks.Count - 1)
         {
             _methods.Block(root, status.Generation, status.Attempt, new TaskFailure(code, message, false));
             return;

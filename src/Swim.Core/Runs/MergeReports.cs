@@ -37,7 +37,7 @@ internal static partial class MergeReports
             CellKind.Duplicate or CellKind.Displaced or CellKind.AttemptEnd => false,
             CellKind.FirmEntry or CellKind.JournalEntry or CellKind.Chunk or CellKind.ChildForked => !cells.HasFirmEntry,
             CellKind.Result or CellKind.Status when HasOlderResult(cells, (int)key.Subkey.A) => false,
-            CellKind.Result => cells.ResultsOf((int)key.Subkey.A).Take(2).Count() < 2,
+            CellKind.Result => !cells.HasTwoResults(key.Subkey.A),
             _ => true,
         };
 

@@ -285,6 +285,8 @@ internal sealed class StateLoop : IDisposable
     // What the disk has released leaves at once, so that handlers and callers work while this turn goes on.
     public void OnPersisted(long position) => Post(now =>
     {
+        // Otherwise the replies that depend on the next record would leave before it is on disk.
+        Invariant.Holds(position <= _kernel.Appended, "the log confirms only records that were appended");
         _kernel.OnPersisted(now, position);
         while (!_loop.IsAbandoned && _kernel.TryTake(out var output)) Carry(output!);
     });

@@ -374,8 +374,7 @@ internal sealed partial class KernelCluster
     private Action<StateKernel> PersistedUpTo(NodeId node, StateKernel kernel)
     {
         var position = kernel.Appended;
-        // The node may have restarted from a shorter log by then.
-        return k => k.OnPersisted(NowOf(node), Math.Min(position, k.Appended));
+        return k => k.OnPersisted(NowOf(node), position);
     }
 
     private void Deliver(NodeId from, SendToPeer send)

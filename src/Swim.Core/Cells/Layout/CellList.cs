@@ -81,14 +81,14 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     }
 
     /// <summary>True if two cells of that kind have the same first number in their subkeys. It decodes none.</summary>
-    public bool HasTwoOfOneTask(CellKind kind)
+    public bool HasTwoOfOneTask(CellKind kind, ulong firstTask = 0, ulong lastTask = ulong.MaxValue)
     {
-        var (spot, last) = (Locate(kind, default), (ulong?)null);
+        var (spot, last) = (Locate(kind, new Subkey(firstTask)), (ulong?)null);
         for (var (run, index) = (spot.Run, spot.Index); run < _runCount; (run, index) = (run + 1, 0))
         {
             foreach (var row in Runs[run].Rows.AsSpan(index..Runs[run].Count))
             {
-                if (_pages[row].Kind != kind) return false;
+                if (_pages[row].Kind != kind || _pages[row].Subkey.A > lastTask) return false;
                 if (_pages[row].Subkey.A == last) return true;
                 last = _pages[row].Subkey.A;
             }

@@ -57,8 +57,9 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         Count += more;
         _rate.Started += Math.Max(0, -more);
         Shares.Add(cells.Submission!.Namespace, workflows - before.Workflows, more, isNew ? cells.Id : null);
-        if (hasEnded) _counts.Remove(new Counted(cells.Id));
-        else _counts.Put(new Counted(cells.Id, cells.Submission.Namespace, workflows, count, run.Definition.Tasks.Count));
+        var counted = new Counted(cells.Id, cells.Submission.Namespace, workflows, count, run.Definition.Tasks.Count);
+        if (hasEnded) _counts.Remove(counted);
+        else if (counted != known) _counts.Put(counted);
     }
 
     /// <summary>

@@ -9,7 +9,7 @@ namespace Swim.Core.Workflows.Documents;
 /// <summary>Writes canonical JSON token by token; the caller gives names in sorted order.</summary>
 internal sealed class CanonicalBuffer
 {
-    private const int SpareBytesMax = 8 * 1024;
+    private const int SpareBytesMax = 32 * 1024;
 
     [ThreadStatic]
     private static CanonicalBuffer? _spare;
