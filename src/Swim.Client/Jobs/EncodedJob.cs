@@ -9,7 +9,7 @@ namespace Swim.Client.Jobs;
 /// <param name="Input">A JSON object in UTF-8, with the arguments and any due time.</param>
 internal sealed record EncodedJob(string Template, string? ConcurrencyKey, byte[] Input)
 {
-    /// <summary>Nodes know this placeholder too.</summary>
+    /// <summary>This must equal the core's <c>VaryingParts.KeyPlaceholder</c>.</summary>
     public const string KeyPlaceholder = "swim-key-placeholder";
 
     /// <summary>Gets its approximate size in a request, in bytes.</summary>
@@ -22,7 +22,7 @@ internal sealed record EncodedJob(string Template, string? ConcurrencyKey, byte[
         get
         {
             if (ConcurrencyKey is not { } key) return Template;
-            // No text of the application comes after the key.
+            // The last match is the placeholder, because the application's text occurs only before it.
             var at = Template.LastIndexOf(KeyPlaceholder, StringComparison.Ordinal);
             return Template.Remove(at, KeyPlaceholder.Length).Insert(at, Spelling.Escape(Spelling.AsText(key)));
         }

@@ -165,7 +165,10 @@ internal sealed partial class Explainer(
             return Of(task, current, WaitReason.NotReady, $"Ready. The disk of its planner {Name(call.Self)} is full. Free some space there.", since);
         if (!duties.IsComplete(cells.Bucket))
             return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(call.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
-        if (planner.Grants.WhyHeld(cells, task) == HoldReason.OwnerMemoryFull && memory.WhyWait(cells.Bucket) is { } full)
+        hold = planner.Grants.WhyHeld(cells, task);
+        if (hold == HoldReason.MethodBlocked)
+            return Of(task, current, WaitReason.Limit, $"Ready, but its workflow method is blocked. See 'swim explain {cells.RootId}'.");
+        if (hold == HoldReason.OwnerMemoryFull && memory.WhyWait(cells.Bucket) is { } full)
             return Of(task, current, WaitReason.Limit, $"Ready; waits for memory. {full}", since);
         if (planner.Claims.Large.IsFullFor(cells))
             return Of(task, current, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", since);

@@ -4,7 +4,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
-/// <summary>Why a ready task may not start. If several reasons apply, the first in this list is reported.</summary>
+/// <summary>Why a ready task may not start. If several reasons apply, the planner acts on the first in this list.</summary>
 internal enum HoldReason
 {
     None,

@@ -27,7 +27,7 @@ internal sealed class JobParameters
 
     /// <summary>
     /// Returns the input without the members that aren't arguments, such as a due time. Returns null if the input doesn't fit, in which
-    /// case resolving the references gives the error.
+    /// case the caller resolves the references instead.
     /// </summary>
     public ReadOnlyMemory<byte>? ArgumentsIn(ReadOnlyMemory<byte> input)
     {
@@ -48,7 +48,7 @@ internal sealed class JobParameters
         }
     }
 
-    // Clients use an expression for any name that has more than letters.
+    // Clients use an expression for a name with any character other than ASCII letters.
     private static bool RefersToMember(JsonNode? argument, string name) =>
         argument is JsonValue value && value.TryGetValue(out string? text) && ValueTemplate.Parse(text, out _)?.Whole switch
         {

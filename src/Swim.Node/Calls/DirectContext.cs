@@ -3,7 +3,7 @@ using Grpc.Core;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// The context of a call that has no HTTP request and needs no access check: a call within the process, or an entry of a batch. Its token
+/// The context of a call within the process, or of an entry of a batch, on a node without TLS. It has no HTTP request. Its token
 /// already covers the deadline and the node's shutdown.
 /// </summary>
 internal sealed class DirectContext((string Parent, string State) trace, CancellationToken cancellation) : ServerCallContext

@@ -11,7 +11,6 @@ using Swim.Client;
 using Swim.Client.Handlers;
 using Swim.Client.Jobs;
 using Swim.Client.Security;
-using Swim.Core.Primitives;
 using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
 using Swim.Node.Observability;

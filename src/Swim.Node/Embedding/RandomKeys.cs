@@ -34,11 +34,11 @@ internal sealed class RandomKeys(Predicate<int> isPreferred)
     {
         lock (_lock)
         {
-            if (@namespace != _namespace) Refill(@namespace, Growth);
+            if (@namespace != _namespace) Refill(@namespace, 1);
             else if (_next == _supply.Length) Refill(@namespace, Math.Min(_supply.Length * Growth, Buckets.Count * KeysPerBucketMax));
-            string key;
-            do key = _supply[_next++].ToString("N");
-            while (_next < _supply.Length && !IsPreferred(@namespace, key));
+            var key = _supply[_next++].ToString("N");
+            var limit = Math.Min(_supply.Length, _next + (DrawsMax * KeysPerBucketMax));
+            while (_next < limit && !IsPreferred(@namespace, key)) key = _supply[_next++].ToString("N");
             return key;
         }
     }

@@ -84,13 +84,16 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
     {
         try
         {
+            call.CancellationToken.ThrowIfCancellationRequested();
             var request = entry.Request ?? throw ApiErrors.Invalid("The entry has no request.");
             if (request.WaitMs != 0) throw ApiErrors.Invalid("wait_ms must be 0 in a batch: wait with GetWorkflow.");
             var submitted = await service.SubmitWorkflow(request, call).ConfigureAwait(false);
             return new BatchAnswer { Submitted = submitted };
         }
-        catch (RpcException refusal)
+        catch (Exception fault) when (fault is RpcException or OperationCanceledException)
         {
+            // When the node stops, the caller must still learn which entries were stored.
+            var refusal = fault as RpcException ?? CoreCalls.Interrupted(node);
             // The audit trail reads it there.
             (call as HttpCall)?.Http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
             return AnswerOf(refusal);

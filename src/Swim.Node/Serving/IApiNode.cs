@@ -53,7 +53,7 @@ internal interface IApiNode
     /// <summary>Members and workers as they are now.</summary>
     ClusterSight Sight { get; }
 
-    /// <summary>How many entries of one batch are served at once.</summary>
+    /// <summary>How many entries of a batch are served at once, while the batch is paced.</summary>
     int BatchConcurrency { get; }
 
     /// <summary>Null without TLS.</summary>

@@ -42,7 +42,9 @@ internal sealed class WorkflowCompiler(IApiNode node)
     /// </summary>
     public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
-        var shared = request.Job is { } job ? TryShareJobAsync(job, request, context) : TryShareDocumentAsync(request, context);
+        var shared = request.Job is { Template.Length: <= SmallLength } job
+            ? TryShareJobAsync(job, request, context)
+            : TryShareDocumentAsync(request.ToWire(), context);
         return await shared.ConfigureAwait(false) ?? await CompileAsync(request.ToWire(), context).ConfigureAwait(false);
     }
 
@@ -120,7 +122,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
 
     private async ValueTask<CompiledWorkflow?> TryShareJobAsync(EncodedJob job, SubmitWorkflowRequest request, ServerCallContext context)
     {
-        if (job.Template.Length > SmallLength || (job.ConcurrencyKey is { } key && !VaryingParts.IsLiteral(key))) return null;
+        if (job.ConcurrencyKey is { } key && !VaryingParts.IsLiteral(key)) return null;
         using var room = job.Input.Length <= SmallLength
             ? null
             : await EnterAsync(ReadingRoom.BytesFor(job.Input), context.CancellationToken).ConfigureAwait(false);

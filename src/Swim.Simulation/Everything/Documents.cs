@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Outside;
@@ -54,13 +55,22 @@ internal sealed class Documents(Recipe recipe)
         return Of("failing", call) with { Effects = 0 };
     }
 
-    /// <summary>Makes a job for a worker that has a single attempt, and snoozes twice.</summary>
+    /// <summary>Makes a job for a worker that has a single attempt, and snoozes twice. Its arguments are in its input.</summary>
     public static ExpectedRun Snoozing(string effect)
     {
         var call = Call("t", effect, 100);
         call["tool"] = "sim:delay";
         ValueOf(call)[SimPool.Snoozes] = 2;
-        return Of("snoozing", call);
+        var input = call["arguments"]!;
+        call["arguments"] = Formula.Fields(("ms", "$INPUT.ms"), ("value", "$INPUT.value"));
+        return Of("snoozing", call) with { InputOf = Write };
+
+        byte[] Write(WorkflowId id)
+        {
+            input["value"]!["run"] = id.ToString();
+            if (id.Place % 2 == 0) input[Jobs.DueMember] = "1ms";
+            return CanonicalJson.Write(input);
+        }
     }
 
     /// <summary>Makes a workflow that waits until a time.</summary>

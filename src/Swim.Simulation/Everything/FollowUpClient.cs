@@ -95,6 +95,7 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         var submit = new SubmitCommand(terms?.Place(plain) ?? plain, Caller.Namespace, "", document.Definition, default, AckLevel.K)
         {
             Terms = terms,
+            Input = document.InputOf?.Invoke(plain),
         };
         var isAnswered = false;
         var isAccepted = false;

@@ -31,6 +31,9 @@ public sealed record ExpectedRun(byte[] Definition, IReadOnlyList<ExpectedTask> 
     /// <summary>How long after the submission its handlers may first run.</summary>
     internal TimeSpan Delay { get; init; }
 
+    /// <summary>Makes its input, which may name the workflow. Null if it has none.</summary>
+    internal Func<WorkflowId, byte[]>? InputOf { get; init; }
+
     /// <summary>True for a graph of plain tasks, whose ends are known beforehand.</summary>
     internal bool IsGraph => Tasks.Count > 0;
 

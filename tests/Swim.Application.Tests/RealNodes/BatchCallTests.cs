@@ -3,6 +3,9 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Options;
 using Swim.Cluster.Tests.OwnCode;
+using Swim.Node.Calls;
+using Swim.Node.Embedding;
+using Swim.Node.Grpc;
 
 namespace Swim.Application.Tests.RealNodes;
 
@@ -11,6 +14,21 @@ namespace Swim.Application.Tests.RealNodes;
 public sealed class BatchCallTests
 {
     private const string Echo = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"$INPUT"}}],"output":"$OUTPUT[a]"}""";
+
+    [Fact]
+    public async Task An_interrupted_batch_answers_each_entry_and_stores_no_more()
+    {
+        await using var app = await TestApp.NodeAsync(static _ => { });
+        var service = new WorkflowsService(await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts);
+        string[] inputs = ["1", $"\"{new string('x', 10_000)}\""];
+        var entries = inputs.Select(
+            static json => new V1.BatchEntry { Request = new() { Document = TestApp.One("p:t"), InputJson = json } });
+
+        var response = await service.SubmitWorkflows(new() { Entries = { entries } }, new DirectContext(("", ""), new(canceled: true)));
+
+        Assert.Equal([true, true], response.Answers.Select(static answer => answer.Error.Retryable));
+        Assert.Empty((await app.Client.ListAsync(new())).Workflows);
+    }
 
     [Fact]
     public async Task More_than_one_call_takes_are_stored_in_their_order()

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Swim.Cluster.Tests.OwnCode;
 using Swim.Core.Tests.Cells;
+using Swim.Node.Calls;
 using Swim.Node.Embedding;
 using Swim.Node.Http;
 using Swim.Node.Serving;
@@ -66,5 +67,18 @@ public sealed class SharedCompilationTests
                 return refusal.Message;
             }
         }
+    }
+
+    [Fact]
+    public async Task Jobs_with_different_concurrency_keys_share_a_reading()
+    {
+        await using var app = await TestApp.NodeAsync(static _ => { });
+        var compiler = new WorkflowCompiler(await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts);
+        var job = JobCalls.Write(app.Client, (Mailer m) => m.Send(7), new() { ConcurrencyKey = "tenant-7" });
+
+        var (read, definition, _) = await compiler.CompileSharedAsync(job.Request, new DirectContext(("", ""), default));
+
+        Assert.Equal(EncodedJob.KeyPlaceholder, read.Definition.Tasks[0].Scheduling.Limits[0].Key);
+        Assert.Contains("tenant-7", Encoding.UTF8.GetString(definition), StringComparison.Ordinal);
     }
 }

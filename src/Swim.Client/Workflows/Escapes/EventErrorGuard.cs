@@ -12,7 +12,7 @@ namespace Swim.Client.Workflows.Escapes;
 /// <remarks>This sets the runtime's private flag against recursive reports. On a runtime without it, the guard does nothing.</remarks>
 internal static class EventErrorGuard
 {
-    // The runtime counts in the low bits.
+    // The runtime keeps its recursion count in the low bits.
     private const byte Suppressed = 0x80;
 
     private static readonly object Gate = new();

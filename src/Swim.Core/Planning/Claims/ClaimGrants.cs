@@ -57,6 +57,7 @@ internal sealed class ClaimGrants(
     }
 
     /// <summary>Returns why a ready task may not start. Adds this planner's own reasons to those of <see cref="Holds.Of"/>.</summary>
+    /// <remarks>Waiting for a journal's quorum isn't among them: <see cref="TryHold"/> checks that separately.</remarks>
     public HoldReason WhyHeld(WorkflowCells cells, TaskDefinition task)
     {
         if (WaitsForMemory(cells, task)) return HoldReason.OwnerMemoryFull;

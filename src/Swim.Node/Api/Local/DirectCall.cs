@@ -18,10 +18,10 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
 
     private readonly CancellationTokenSource _ending = new();
 
-    /// <summary>Gets the size of the request. A large one isn't checked on the caller's thread, which may run a user interface.</summary>
+    /// <summary>Gets the size of the request. A large one is validated on the thread pool, so that it can't block a UI thread.</summary>
     public long Size { get; init; }
 
-    /// <summary>Tells whether a request is small, and would arrive unchanged. Half of a surrogate pair would not.</summary>
+    /// <summary>Tells whether a request is small without its job, and would arrive unchanged. Half of a surrogate pair would not.</summary>
     public static bool CanCarry(IMessage request)
     {
         var size = request.CalculateSize();
