@@ -29,6 +29,9 @@ public sealed class SwimBatch
     private readonly SwimClient _client;
     private readonly List<Submission> _entries = [];
 
+    // Results by entry index. A node doesn't remember that a key rule skipped an entry, and would run it if it were sent again later.
+    private readonly Dictionary<int, BatchResult> _skipped = [];
+
     internal SwimBatch(SwimClient client) => _client = client;
 
     /// <summary>Gets the number of entries in the batch.</summary>
@@ -84,7 +87,17 @@ public sealed class SwimBatch
     public async Task<IReadOnlyList<BatchResult>> SubmitAsync(CancellationToken cancel = default)
     {
         if (_entries.Count > 0) _client.EnqueueWarnings.CheckTransaction(_entries[0].Name ?? "a document");
-        return await new BatchSender(_client, cancel).SendAsync([.. _entries]).ConfigureAwait(false);
+        var results = new BatchResult[_entries.Count];
+        foreach (var (at, result) in _skipped) results[at] = result;
+        var open = Enumerable.Range(0, results.Length).Where(at => results[at] is null).ToList();
+        var sent = await new BatchSender(_client, cancel).SendAsync(open.ConvertAll(at => _entries[at])).ConfigureAwait(false);
+        foreach (var (at, result) in open.Zip(sent))
+        {
+            results[at] = result;
+            if (result.Workflow is { IsExisting: true } && OlderNodes.HasKeyRule(_entries[at].Request)) _skipped[at] = result;
+        }
+
+        return results;
     }
 
     internal void Add(Submission submission)

@@ -23,6 +23,25 @@ public sealed class BatchTests
         Assert.Equal(["send 1 en", "send 2 en"], journal.Lines.Order());
     }
 
+    [Theory]
+    [InlineData(KeyRule.SkipWhileOpen)]
+    [InlineData(KeyRule.SkipUntilStarted)]
+    public async Task A_skipped_entry_stays_skipped_when_its_batch_is_submitted_again(KeyRule rule)
+    {
+        await using var cluster = Clusters.Mailing(out var journal);
+        var batch = cluster.Client.NewBatch();
+        var options = new JobOptions { Key = "digest", IfKeyExists = rule, Delay = TimeSpan.FromSeconds(10) };
+        for (var order = 0; order < 3; order++) batch.Enqueue<Mailer>(m => m.Send(order), options);
+
+        for (var round = 0; round < 2; round++)
+        {
+            Assert.Equal([false, true, true], (await batch.SubmitAsync()).Select(static result => result.Workflow!.IsExisting));
+            await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+        }
+
+        Assert.Equal(["send 0 en"], journal.Lines);
+    }
+
     [Fact]
     public async Task Submitting_a_batch_again_stores_nothing_twice()
     {
