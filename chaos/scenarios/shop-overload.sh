@@ -48,11 +48,16 @@ restart_aborted_shop() {
   launch_crowded_shop "$1"
 }
 
+has_caught_or_gone() { (($(shop_events 'chaos: caught') > $2)) || ! kill -0 "${JOB_PID[$1]}" 2>/dev/null; }
+
+# The runtime aborts if a signal arrives while the heap is full, so each exhaustion must end before the next.
 exhaust_heap() {
-  local count
+  local count caught
   for ((count = 0; count < 3; count++)); do
+    caught="$(shop_events 'chaos: caught')"
     kill -USR1 "${JOB_PID[$1]}"
-    sleep 5
+    until_holds "$1 has caught the exception or has exited" has_caught_or_gone "$1" "$caught"
+    sleep 4
     until_holds "$1 is ready or has exited" is_ready_or_gone "$1"
     kill -0 "${JOB_PID[$1]}" 2>/dev/null || restart_aborted_shop "$1"
   done
@@ -130,6 +135,7 @@ check_crowded_shop() {
   prove large_jobs_rejected "$(cat "$WORK"/flood-* | grep -c MEMORY_FULL)"
   prove heap_exhaustions "$(shop_events 'chaos: caught')"
   prove stalls_reported "$(shop_events '\[1176\]\|\[1040\]')"
+  grep -h -A 25 '\[1042\]' "$WORK"/[abc].err >&2 || true
   prove workflows_blamed "$(shop_events '\[1042\]')" 0 0
   prove unexplained_aborts "$(shop_events 'chaos: unexplained abort')" 0 0
   note framework_aborts "$(shop_events 'chaos: framework abort')"
