@@ -13,7 +13,7 @@ namespace Swim.Simulation.Checkers;
 internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IObserver
 {
     private readonly HashSet<WorkflowId> _ackedBySoleMember = [];
-    private readonly Dictionary<WorkflowId, long> _writtenAloneTicks = [];
+    private readonly Dictionary<WorkflowId, long> _aloneUntilTicks = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -31,8 +31,12 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind != CellKind.Definition || work.Cluster.Nodes[node].Replica?.Placement is not { } placement) return;
-        if (work.Cluster.Nodes.All(other => other.Index == node || placement.HasLeft(other.Id)))
-            _writtenAloneTicks[cell.Key.Workflow] = work.Cluster.Timeline.Ticks;
+        if (work.Cluster.Nodes.All(other => other.Index == node || placement.HasLeft(other.Id) || placement.Find(other.Id) is null))
+        {
+            // A sync may be in progress when the write is queued.
+            var syncTicks = TimeSpan.TicksPerSecond + (2 * work.Cluster.Nodes[node].SlowSyncMax.Ticks);
+            _aloneUntilTicks[cell.Key.Workflow] = work.Cluster.Timeline.Ticks + syncTicks;
+        }
     }
 
     public void OnSent(int from, int to, PeerMessage message)
@@ -50,7 +54,7 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     private bool WasEarly(Submission submission) =>
         submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id) && !WasWrittenAlone(submission);
 
-    // The last member answers in the turn of its write, and one that has left may return while that answer waits for the disk.
+    // The only member answers in the turn of its write, and another may join or return while that answer waits for the disk.
     private bool WasWrittenAlone(Submission submission) =>
-        _writtenAloneTicks.TryGetValue(submission.Id, out var ticks) && submission.AckedTicks - ticks < TimeSpan.TicksPerSecond;
+        _aloneUntilTicks.TryGetValue(submission.Id, out var ticks) && submission.AckedTicks < ticks;
 }

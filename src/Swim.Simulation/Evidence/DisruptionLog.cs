@@ -31,6 +31,11 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher, IObserver
     public bool AffectedAnyNode(TimeSpan from, TimeSpan to, Disruption kinds = Disruption.AnyFault) =>
         cluster.Nodes.Any(node => Affected(node.Index, from, to, kinds));
 
+    /// <summary>True if the node had crashed before that time, however long ago, and was still down.</summary>
+    public bool WasDownAfterCrash(int node, TimeSpan at) => _intervals.Where(interval => interval.Node == node && interval.From <= at)
+        .Reverse().TakeWhile(static interval => interval.Kinds.HasFlag(Disruption.Down))
+        .Any(static interval => interval.Kinds.HasFlag(Disruption.Crash));
+
     public void OnWorkerFault(bool isKilled, TimeSpan away) => _intervals.Add(
         new Interval(Workers, isKilled ? Disruption.Crash : Disruption.MessageLoss, cluster.Elapsed) { To = cluster.Elapsed + away });
 

@@ -77,9 +77,11 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         var job = Find(submitted.Id);
 
         // Only a plain key is reported as existing. Any other repeated call gets its original answer.
-        var isNewUse = !submitted.Existing && job is { HasEnded: true } && askedAt > job.CollectedSince
-            && ((submit.Key.Length > 0 && submit.Terms?.IsReusable != true)
-                || cluster.Evidence.Writes.SubmissionsOf(job.Id).Any(write => write.At >= askedAt));
+        var isPlain = submit.Key.Length > 0 && submit.Terms?.IsReusable != true;
+        var writes = cluster.Evidence.Writes.SubmissionsOf(submitted.Id).Where(write => write.At >= askedAt);
+        // A slow call can be sent before a client sees the deletion, and be stored after the key has become free.
+        var isNewUse = !submitted.Existing && job is { HasEnded: true }
+            && (askedAt > job.CollectedSince ? isPlain || writes.Any() : isPlain && writes.Any(write => write.At > job.CollectedSince));
         if (isNewUse) Replaced.Add(job!);
         if (job is not null && !isNewUse) return;
         var sent = isNewUse ? askedAt : _firstSent[submitted.Id];
