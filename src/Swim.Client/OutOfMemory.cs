@@ -6,15 +6,9 @@ namespace Swim.Client;
 /// </summary>
 internal static class OutOfMemory
 {
-    // A probe that fails costs several full collections, which delay the code that is about to free the heap. So probes are rare.
-    private const int PauseMs = 500;
-    private const int PausesMax = 10;
+    private const int PauseMs = 100;
+    private const int PausesMax = 50;
     private const int ProbeBytes = 4 << 20;
-
-    private static int _probingThread;
-
-    /// <summary>Gets a value indicating whether this thread is testing the heap, so that a failure is expected.</summary>
-    public static bool IsProbing => _probingThread == Environment.CurrentManagedThreadId;
 
     /// <summary>True if the exception is an <see cref="OutOfMemoryException"/> or wraps one.</summary>
     public static bool Caused(Exception? exception) =>
@@ -31,7 +25,6 @@ internal static class OutOfMemory
     // The runtime's statistics count garbage as used, so only an allocation can tell.
     private static bool HasRoom()
     {
-        if (Interlocked.CompareExchange(ref _probingThread, Environment.CurrentManagedThreadId, 0) != 0) return false;
         try
         {
             GC.KeepAlive(GC.AllocateUninitializedArray<byte>(ProbeBytes));
@@ -40,10 +33,6 @@ internal static class OutOfMemory
         catch (OutOfMemoryException)
         {
             return false;
-        }
-        finally
-        {
-            Volatile.Write(ref _probingThread, 0);
         }
     }
 }

@@ -61,9 +61,12 @@ internal static class ThreadReserve
         for (var idleLooks = 0; ;)
         {
             var completed = ThreadPool.CompletedWorkItemCount;
+            var paused = GC.GetTotalPauseDuration();
             Probe();
             Thread.Sleep(LookPeriod);
             var isStarved = _isProbeWaiting && ThreadPool.CompletedWorkItemCount - completed < ItemsOfBusyThread * ThreadPool.ThreadCount;
+            // A full heap also stalls the pool, with one collection after another. Starting a thread then can abort the process.
+            isStarved &= GC.GetTotalPauseDuration() - paused < LookPeriod / 2;
             lock (Gate)
             {
                 Adjust(isStarved);

@@ -82,11 +82,16 @@ public sealed class ParameterTests
             .Last(static count => RecordMembers.Of(Encoding.UTF8.GetBytes(Json(MapOf(count))), null) is not null);
         var (largest, beyond) = (MapOf(most), MapOf(most + 1));
         var arguments = beyond.Keys.ToDictionary(static key => key, JobArguments.ReferenceTo);
+        var document = new { tasks = new[] { new { id = "t", tool = "c:alone", arguments } }, output = "$OUTPUT[t]" };
 
         var job = await cluster.Client.EnqueueAsync((Carrier<Dictionary<string, bool>> c) => c.Alone(largest));
-        var byHand = await cluster.Client.StartAsync(Json(new { tasks = new[] { new { id = "t", tool = "c:alone", arguments } } }), beyond);
+        var direct = await cluster.Client.StartAsync(Json(document), beyond);
+        // An argument that isn't a member of the input makes the node resolve every reference, as a 0.5.0 node always does.
+        arguments["literal"] = "text";
+        var byHand = await cluster.Client.StartAsync(Json(document), beyond);
 
         Assert.Equal(Digest(largest), await job.ResultAsync());
+        Assert.Equal(Digest(beyond), await direct.ResultAsync<string>());
         Assert.Equal("EXPRESSION_FAILED", (await Assert.ThrowsAsync<WorkflowFailedException>(() => byHand.ResultAsync())).Error?.Code);
 
         static Dictionary<string, bool> MapOf(int count) => Map([.. Enumerable.Range(10_000, count).Select(static at => $"item-{at}")]);

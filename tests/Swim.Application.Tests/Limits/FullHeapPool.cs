@@ -1,5 +1,4 @@
 using Swim.Client.Workflows.Escapes;
-using Swim.Node.Hosting;
 
 namespace Swim.Application.Tests.Limits;
 
@@ -7,7 +6,6 @@ namespace Swim.Application.Tests.Limits;
 internal sealed class FullHeapPool : IThreadPoolWorkItem
 {
     public const string Load = "full-heap-pool";
-    public const string ReserveLoad = "full-heap-reserve";
 
     private object? _held;
     private volatile int _runs;
@@ -22,20 +20,6 @@ internal sealed class FullHeapPool : IThreadPoolWorkItem
         work.AwaitRuns(1_000);
         foreach (var length in (ReadOnlySpan<int>)[10_000, 100, 1]) work.FillHeap(length);
         work.AwaitRuns(5);
-        work._held = null;
-    }
-
-    public static void RunWithReserve()
-    {
-        var work = new FullHeapPool();
-        HeapReserve.Replenish();
-        for (var failure = 0; failure < 4; failure++)
-        {
-            work.FillHeap(1_000);
-            // This fits only because a part of the reserve was freed.
-            work._held = new[] { work._held, new byte[50_000] };
-        }
-
         work._held = null;
     }
 

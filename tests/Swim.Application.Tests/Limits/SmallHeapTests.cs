@@ -26,9 +26,6 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
     [Fact, Trait("Speed", "Long")]
     public Task Escape_tracking_survives_a_full_heap() => AssertChildSucceedsAsync(FullHeapPool.Load, heapMib: 32);
 
-    [Fact, Trait("Speed", "Long")]
-    public Task The_reserve_makes_room_after_each_failure() => AssertChildSucceedsAsync(FullHeapPool.ReserveLoad, heapMib: 256);
-
     private async Task AssertChildSucceedsAsync(string load, int heapMib)
     {
         using var child = Process.Start(new ProcessStartInfo("dotnet", [typeof(SmallHeapTests).Assembly.Location, Command, load])
@@ -50,13 +47,12 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
 
     internal static async Task RunInChildAsync(string load)
     {
-        if (load == FullHeapPool.Load) FullHeapPool.Run();
-        else if (load == FullHeapPool.ReserveLoad) FullHeapPool.RunWithReserve();
-        else await RunApplicationAsync(load);
-    }
+        if (load == FullHeapPool.Load)
+        {
+            FullHeapPool.Run();
+            return;
+        }
 
-    private static async Task RunApplicationAsync(string load)
-    {
         // Recovering from the exception would hide the failure.
         AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>
         {

@@ -81,7 +81,6 @@ internal sealed class Watchdog : IDisposable
 
     private void Look()
     {
-        if (_state.Loop.IsInApplication) HeapReserve.Replenish();
         var oldestIo = Disk.Oldest;
         _ofState.Look(_state.Loop.Steps, _state.InHand.Subject, _state.InHand.Passed);
         _ofMembership.Look(_membership.Loop.Steps);
