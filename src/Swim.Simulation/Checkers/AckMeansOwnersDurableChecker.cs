@@ -14,6 +14,9 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
 {
     private readonly HashSet<WorkflowId> _ackedBySoleMember = [];
     private readonly Dictionary<WorkflowId, long> _aloneUntilTicks = [];
+
+    // Tracked here, so that a node that wrongly forgets a peer doesn't count as alone.
+    private readonly HashSet<(NodeId From, NodeId To)> _contacts = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -31,16 +34,20 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind != CellKind.Definition || work.Cluster.Nodes[node].Replica?.Placement is not { } placement) return;
-        if (work.Cluster.Nodes.All(other => other.Index == node || placement.HasLeft(other.Id) || placement.Find(other.Id) is null))
+        if (work.Cluster.Nodes.All(other => other.Index == node || placement.HasLeft(other.Id) || IsStranger(other.Id)))
         {
             // A sync may be in progress when the write is queued.
             var syncTicks = TimeSpan.TicksPerSecond + (2 * work.Cluster.Nodes[node].SlowSyncMax.Ticks);
             _aloneUntilTicks[cell.Key.Workflow] = work.Cluster.Timeline.Ticks + syncTicks;
         }
+
+        bool IsStranger(NodeId peer) => placement.Find(peer) is null && !_contacts.Contains((work.Cluster.Nodes[node].Id, peer));
     }
 
     public void OnSent(int from, int to, PeerMessage message)
     {
+        if (to >= 0) _contacts.Add((work.Cluster.Nodes[from].Id, work.Cluster.Nodes[to].Id));
+
         // What was deleted is answered from its tombstone, which the owners get and drop one by one.
         if (message is ForwardAnswer { Reply: Submitted answer } && work.Cluster.Evidence.Deletions.WasDeleted(answer.Id)) return;
 

@@ -33,7 +33,8 @@ internal sealed class FullHeapPool : IThreadPoolWorkItem
     private void AwaitRuns(int count)
     {
         var target = _runs + count;
-        while (_runs < target) Thread.Sleep(1);
+        for (var waits = 0; _runs < target && waits < 120_000; waits++) Thread.Sleep(1);
+        if (_runs < target) Environment.FailFast("The thread pool has stopped.");
     }
 
     private void FillHeap(int arrayLength)
