@@ -84,7 +84,7 @@ internal sealed class LoopbackNode : IAsyncDisposable
     }
 
     /// <summary>Something another node said.</summary>
-    public void Take(NodeId from, PeerMessage message) => _state.OnFrame(from, PeerCodec.Encode(message));
+    public void Take(NodeId from, PeerMessage message) => _state.OnFrames(from, [PeerCodec.Encode(message)]);
 
     /// <summary>How many cells it holds; asked in the loop, and nothing else with it that would take its time.</summary>
     public async Task<long> CellsAsync()

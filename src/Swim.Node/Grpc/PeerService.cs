@@ -28,7 +28,7 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
         {
             while (await requestStream.MoveNext(end.Token).ConfigureAwait(false))
             {
-                foreach (var frame in requestStream.Current.Frames) parts.State.OnFrame(from, frame.Memory);
+                parts.State.OnFrames(from, requestStream.Current.Frames.Select(static frame => frame.Memory));
                 taken += (ulong)requestStream.Current.Frames.Count;
 
                 // A new stream and an empty message are always answered, so that a caller can try the connection.

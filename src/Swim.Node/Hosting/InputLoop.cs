@@ -32,6 +32,7 @@ internal sealed class InputLoop : IDisposable
     private readonly Thread _thread;
     private long _steps;
     private long _allocatedBeforeStep;
+    private bool _wasHeapFilledByOthers;
     private bool _isStopping;
     private bool _isSuspended;
     private volatile bool _isAbandoned;
@@ -94,6 +95,12 @@ internal sealed class InputLoop : IDisposable
     /// <summary>Queues an input that must not be lost: one a core waits for, of which there are never more than it asked for.</summary>
     public bool Post(Action<Now> input) => Post(input, int.MaxValue);
 
+    /// <summary>Keeps the loop from taking an input until <paramref name="post"/> returns, so that its inputs can share a turn.</summary>
+    public void PostTogether(Action post)
+    {
+        lock (_gate) post();
+    }
+
     /// <summary>Calls back with <paramref name="timer"/> when it is due. Only from inputs of this loop.</summary>
     public void SetTimer(NodeTimer timer, long dueTicks) => _timers.Add(timer, dueTicks);
 
@@ -144,8 +151,11 @@ internal sealed class InputLoop : IDisposable
 
     private bool TellOfThrow(Exception failure)
     {
+        // A finally block can replace an OutOfMemoryException with another exception, which then comes here too.
+        _wasHeapFilledByOthers |= OutOfMemory.Caused(failure) && IsHeapFilledByOthers();
+
         // A failing disk is nobody's fault, and the directory of an abandoned loop may be another node's by now.
-        if (failure is not DiskException && !_isAbandoned && !(OutOfMemory.Caused(failure) && IsHeapFilledByOthers()))
+        if (failure is not DiskException && !_isAbandoned && !_wasHeapFilledByOthers)
         {
             try
             {

@@ -288,7 +288,7 @@ internal sealed class StateLoop : IDisposable
         // Otherwise the replies that depend on the next record would leave before it is on disk.
         Invariant.Holds(position <= _kernel.Appended, "the log confirms only records that were appended");
         _kernel.OnPersisted(now, position);
-        while (!_loop.IsAbandoned && _kernel.TryTake(out var output)) Carry(output!);
+        CarryOutputs();
     });
 
     /// <summary>It is time for a checkpoint.</summary>
@@ -316,13 +316,20 @@ internal sealed class StateLoop : IDisposable
 
     public void OnRoundTrip(NodeId node, TimeSpan took) => _loop.TryPost(_ => _replica.OnRoundTrip(node, took));
 
-    /// <summary>A frame of another node; waits for nothing, and drops it when too many wait.</summary>
-    public void OnFrame(NodeId from, ReadOnlyMemory<byte> frame)
+    /// <summary>Queues a batch of frames from another node, without waiting. Frames that don't fit in the queue are dropped.</summary>
+    public void OnFrames(NodeId from, IEnumerable<ReadOnlyMemory<byte>> frames)
     {
-        var isReadable = PeerCodec.TryDecode(frame, out var message);
-        _metrics.Peers.FrameReceived(message, frame.Length);
-        if (!isReadable) _counters.Add("peer_frames_malformed");
-        else if (!TryPost(from, message!, frame.Length)) _counters.Add("peer_frames_refused");
+        var messages = new List<(PeerMessage Message, int Bytes)>();
+        foreach (var frame in frames)
+        {
+            if (PeerCodec.TryDecode(frame, out var message)) messages.Add((message!, frame.Length));
+            else _counters.Add("peer_frames_malformed");
+            _metrics.Peers.FrameReceived(message, frame.Length);
+        }
+
+        var dropped = 0;
+        _loop.PostTogether(() => dropped = messages.Count(one => !TryPost(from, one.Message, one.Bytes)));
+        for (; dropped > 0; dropped--) _counters.Add("peer_frames_refused");
     }
 
     // A frame of any size finds room in an empty queue.
@@ -480,7 +487,7 @@ internal sealed class StateLoop : IDisposable
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         _isClusterPaused = _replica.IsClusterPaused;
         _pools = _replica.Pools;
-        while (_kernel.TryTake(out var output)) Carry(output!);
+        CarryOutputs();
         _isClockOff = _replica.ClockOffByMs != 0;
         _areStampsRefused = _replica.AreStampsRefused;
         _whyUnsettled = _replica.WhyUnsettled;
@@ -505,8 +512,16 @@ internal sealed class StateLoop : IDisposable
         return true;
     }
 
+    private void CarryOutputs()
+    {
+        while (!_loop.IsAbandoned && _kernel.TryTake(out var output)) Carry(output!);
+        _peers!.Flush();
+    }
+
     private void Append(Persist persist)
     {
+        // Appending can block, and must not delay the messages that are already released.
+        _peers!.Flush();
         _waitsForDisk = true;
         if (persist.WantsCheckpoint) _disk!.HastenCheckpoint();
         _disk!.Append(persist.Record, persist.Buckets);

@@ -23,6 +23,10 @@ internal sealed class PeerStream : IAsyncDisposable
     private static readonly TimeSpan ReopenAfter = TimeSpan.FromMilliseconds(200);
 
     private readonly Channel<byte[]> _queue = Channel.CreateBounded<byte[]>(new BoundedChannelOptions(QueueMax) { SingleReader = true });
+    private readonly List<byte[]> _unflushed = [];
+
+    // Keeps the sender from taking the first frames of a flush without the rest.
+    private readonly Lock _flushing = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Func<Peer.PeerClient> _client;
     private readonly Metadata _identity;
@@ -50,13 +54,20 @@ internal sealed class PeerStream : IAsyncDisposable
     /// <summary>Is told, on any thread, that another node than the peer has answered.</summary>
     public Action OnWrongNode { get; init; } = static () => { };
 
-    /// <summary>Queues a frame.</summary>
-    public void Send(byte[] frame)
+    /// <summary>Queues a frame until its batch is full or flushed. Only one thread may add and flush.</summary>
+    public void Add(byte[] frame)
     {
-        var isWithin = Interlocked.Add(ref _queuedBytes, frame.Length) <= Math.Max(QueueBytesMax, frame.Length);
-        if (isWithin && _queue.Writer.TryWrite(frame)) return;
-        Interlocked.Add(ref _queuedBytes, -frame.Length);
-        _counters.Add("peer_frames_dropped");
+        var bytes = Interlocked.Add(ref _queuedBytes, frame.Length);
+        if (bytes <= Math.Max(QueueBytesMax, frame.Length)) _unflushed.Add(frame);
+        else Drop(frame);
+        if (_unflushed.Count == BatchFramesMax || bytes >= BatchBytesMax) Flush();
+    }
+
+    public void Flush()
+    {
+        lock (_flushing) _unflushed.RemoveAll(_queue.Writer.TryWrite);
+        _unflushed.ForEach(Drop);
+        _unflushed.Clear();
     }
 
     public async ValueTask DisposeAsync()
@@ -69,6 +80,12 @@ internal sealed class PeerStream : IAsyncDisposable
     // A call that has ended refuses further writes with InvalidOperationException.
     private static bool IsOfNetwork(Exception fault) =>
         fault is RpcException or HttpRequestException or IOException or OperationCanceledException or InvalidOperationException;
+
+    private void Drop(byte[] frame)
+    {
+        Interlocked.Add(ref _queuedBytes, -frame.Length);
+        _counters.Add("peer_frames_dropped");
+    }
 
     private async Task RunAsync()
     {
@@ -124,6 +141,7 @@ internal sealed class PeerStream : IAsyncDisposable
     private PeerFrames NextBatch()
     {
         var batch = new PeerFrames();
+        using var whole = _flushing.EnterScope();
         for (var bytes = 0; bytes < BatchBytesMax && batch.Frames.Count < BatchFramesMax && _queue.Reader.TryRead(out var frame); bytes += frame.Length)
         {
             Interlocked.Add(ref _queuedBytes, -frame.Length);

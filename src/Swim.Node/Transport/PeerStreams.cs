@@ -27,6 +27,7 @@ internal sealed class PeerStreams(
     public const string RecipientHeader = "swim-recipient-id";
 
     private readonly Dictionary<(NodeId Peer, string Address, PeerLane Lane), PeerStream> _streams = [];
+    private readonly HashSet<PeerStream> _unflushed = [];
     private (PeerMessage? Message, int Level, byte[] Frame) _lastPush;
 
     /// <inheritdoc cref="PeerStream.QueueBytesMax"/>
@@ -42,7 +43,7 @@ internal sealed class PeerStreams(
         { ClusterHeader, clusterId.ToString("x16", CultureInfo.InvariantCulture) },
     };
 
-    /// <summary>Sends to a member; to a stranger it is dropped.</summary>
+    /// <summary>Queues a message until the next <see cref="Flush"/>. A message to an unknown node is dropped.</summary>
     public void Send(NodeId to, PeerMessage message)
     {
         if (!members().Members.TryGetValue(to, out var member))
@@ -61,7 +62,15 @@ internal sealed class PeerStreams(
         var address = member.Meta.GrpcAddress;
         if (!_streams.TryGetValue((to, address, message.Lane), out var stream)) _streams[(to, address, message.Lane)] = stream = Open(to, address);
         metrics.FrameSent(message, frame.Length);
-        stream.Send(frame);
+        stream.Add(frame);
+        _unflushed.Add(stream);
+    }
+
+    /// <summary>Sends the queued messages, as one batch for each peer and lane.</summary>
+    public void Flush()
+    {
+        foreach (var stream in _unflushed) stream.Flush();
+        _unflushed.Clear();
     }
 
     /// <summary>Closes the streams and channels to members that left, and to addresses that no member has any more.</summary>

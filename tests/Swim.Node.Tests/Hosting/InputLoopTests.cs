@@ -56,4 +56,46 @@ public sealed class InputLoopTests
             calls++;
         }
     }
+
+    [Fact]
+    public async Task A_failed_cleanup_after_the_application_has_filled_the_heap_blames_no_workflow()
+    {
+        var ended = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isBlamed = false;
+        using var loop = new InputLoop("test", 8, ThreadPriority.Normal, static (_, _) => { }, ended.SetResult) { IsInApplication = true };
+        loop.OnThrowing = () => isBlamed = true;
+        loop.Post(static _ =>
+        {
+            try
+            {
+                throw new InsufficientMemoryException();
+            }
+            finally
+            {
+                new Stack<int>().Pop();
+            }
+        });
+
+        loop.Start();
+
+        Assert.IsType<InvalidOperationException>(await ended.Task.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.False(isBlamed);
+    }
+
+    [Fact]
+    public async Task Inputs_that_are_posted_together_arrive_together()
+    {
+        var waiting = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var loop = new InputLoop("test", 8, ThreadPriority.Normal, static (_, _) => { }, waiting.SetException);
+        loop.Start();
+
+        loop.PostTogether(() =>
+        {
+            loop.Post(_ => waiting.SetResult(loop.Waiting));
+            Thread.Sleep(20);
+            loop.Post(static _ => { });
+        });
+
+        Assert.Equal(1, await waiting.Task.WaitAsync(TimeSpan.FromMinutes(1)));
+    }
 }

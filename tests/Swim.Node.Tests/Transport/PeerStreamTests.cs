@@ -23,7 +23,7 @@ public sealed class PeerStreamTests
         var (peer, counters) = (new SilentPeer(), new Counters());
         await using var stream = new PeerStream(peer.Client, [], counters, static () => { });
         const int Sent = 40_000;
-        for (var number = 0; number < Sent; number++) stream.Send(BitConverter.GetBytes(number));
+        for (var number = 0; number < Sent; number++) Send(stream, BitConverter.GetBytes(number));
         await peer.WaitForAsync(WindowFrames, Patience);
         // The batch that waits for the window is in neither.
         var dropped = counters["peer_frames_dropped"];
@@ -41,7 +41,7 @@ public sealed class PeerStreamTests
         await using var stream = new PeerStream(peer.Client, [], counters, static () => { });
         var frame = new byte[1 << 20];
         const int Sent = 2_000;
-        for (var number = 0; number < Sent; number++) stream.Send(frame);
+        for (var number = 0; number < Sent; number++) Send(stream, frame);
         // Those of the window are the transport's, which has bounds of its own.
         Assert.InRange((Sent - counters["peer_frames_dropped"]) * frame.Length, QueueBytesMax, QueueBytesMax + ((WindowFrames + BatchFramesMax) * (long)frame.Length));
         Assert.NotEqual(0, counters["peer_frames_dropped"]);
@@ -54,13 +54,13 @@ public sealed class PeerStreamTests
     {
         var (peer, counters, closed) = (new SilentPeer(), new Counters(), 0);
         await using var stream = new PeerStream(peer.Client, [], counters, () => Interlocked.Increment(ref closed));
-        stream.Send(BitConverter.GetBytes(1));
+        Send(stream, BitConverter.GetBytes(1));
         await peer.WaitForAsync(1, Patience);
         if (takes) peer.Give();
         peer.Close();
         for (var end = DateTime.UtcNow + Patience; counters["peer_streams_broken"] == 0 && DateTime.UtcNow < end;)
         {
-            stream.Send(BitConverter.GetBytes(2));
+            Send(stream, BitConverter.GetBytes(2));
             await Task.Delay(5);
         }
 
@@ -78,12 +78,36 @@ public sealed class PeerStreamTests
         Peer.PeerClient Open() => (counters["peer_streams_broken"] == 0 ? broken : whole).Client();
         var faults = new List<Exception>();
         await using var stream = new PeerStream(Open, [], counters, static () => { }) { OnFault = faults.Add };
-        stream.Send(BitConverter.GetBytes(1));
+        Send(stream, BitConverter.GetBytes(1));
         await Security.ClosedCluster.UntilAsync(() => counters["peer_streams_broken"] == 1);
-        stream.Send(BitConverter.GetBytes(2));
+        Send(stream, BitConverter.GetBytes(2));
         await whole.WaitForAsync(1, Patience);
         Assert.Equal([2], whole.Received);
         Assert.Equal(told, faults.Count);
+    }
+
+    [Fact]
+    public async Task The_frames_of_one_flush_share_a_message()
+    {
+        var peer = new SilentPeer();
+        await using var stream = new PeerStream(peer.Client, [], new Counters(), static () => { });
+        for (var number = 0; number < 10; number++)
+        {
+            stream.Add(BitConverter.GetBytes(number));
+            await Task.Delay(2);
+        }
+
+        stream.Flush();
+
+        await peer.WaitForAsync(10, Patience);
+        Assert.Equal(Enumerable.Range(0, 10), peer.Received);
+        Assert.Equal(1, peer.Messages);
+    }
+
+    private static void Send(PeerStream stream, byte[] frame)
+    {
+        stream.Add(frame);
+        stream.Flush();
     }
 
     /// <summary>Reads what comes and gives credit only when told to.</summary>
@@ -100,6 +124,8 @@ public sealed class PeerStreamTests
                 lock (_received) return [.. _received];
             }
         }
+
+        public int Messages { get; private set; }
 
         public Exception? Fault { get; init; }
 
@@ -132,6 +158,7 @@ public sealed class PeerStreamTests
         public Task WriteAsync(PeerFrames message)
         {
             if (Fault is not null) return Task.FromException(Fault);
+            Messages++;
             lock (_received) _received.AddRange(message.Frames.Where(static frame => frame.Length == sizeof(int)).Select(static frame => BitConverter.ToInt32(frame.Span)));
             Interlocked.Add(ref _frames, (ulong)message.Frames.Count);
             return Task.CompletedTask;

@@ -36,6 +36,7 @@ public sealed class PeerStreamsTests
         await ClosedCluster.UntilAsync(() =>
         {
             streams.Send(meant.Id, new RepairNudge(0, Whole: false));
+            streams.Flush();
             return counters["peer_streams_broken"] >= 3 && (!isReplaced || channels.To(meant.Meta.GrpcAddress) != first);
         });
 
