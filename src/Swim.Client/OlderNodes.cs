@@ -41,7 +41,7 @@ internal static class OlderNodes
             : ExplainFormat(refusal, request.Format);
 
     /// <summary>Awaits a call that older nodes do not have. <paramref name="feature"/> names it in their refusal.</summary>
-    public static async Task<T> AwaitAsync<T>(Task<T> call, string feature)
+    public static async Task<T> AwaitAsync<T>(Task<T> call, string feature, string version = "0.5")
     {
         try
         {
@@ -49,8 +49,24 @@ internal static class OlderNodes
         }
         catch (SwimException unknown) when (unknown.Status == StatusCode.Unimplemented)
         {
-            throw TooOld(feature, unknown);
+            throw TooOld(feature, unknown, version);
         }
+    }
+
+    /// <summary>Awaits a page, and rejects it if the node ignored a filter. The caller might delete everything that is listed.</summary>
+    public static async Task<ListWorkflowsResponse> AwaitFilteredAsync(ListWorkflowsRequest request, Task<ListWorkflowsResponse> call)
+    {
+        var hasFilter = request is not { FinishedSinceUnixMs: 0, FinishedUntilUnixMs: 0, DueSinceUnixMs: 0, DueUntilUnixMs: 0 };
+        var page = await call.ConfigureAwait(false);
+        return hasFilter && !page.FilteredByTime ? throw TooOld("filters by finish time or due time", null, "0.6") : page;
+    }
+
+    /// <summary>Does the same for a page of schedules.</summary>
+    public static async Task<ListSchedulesResponse> AwaitFilteredAsync(ListSchedulesRequest request, Task<ListSchedulesResponse> call)
+    {
+        var hasFilter = request is { NameContains.Length: > 0 };
+        var page = await call.ConfigureAwait(false);
+        return hasFilter && !page.FilteredByName ? throw TooOld("how to search schedules by name", null, "0.6") : page;
     }
 
     // Without a format the document may be JSON too, which YAML includes.
@@ -61,7 +77,7 @@ internal static class OlderNodes
         _ => format,
     };
 
-    private static SwimException TooOld(string feature, SwimException refusal, string version = "0.5") => new(
+    private static SwimException TooOld(string feature, SwimException? refusal, string version = "0.5") => new(
         StatusCode.FailedPrecondition, SwimErrorCodes.MemberTooOld,
         $"The node is older than version {version}, and does not know {feature}. Upgrade all nodes to {version} first.", retryable: false,
         inner: refusal);

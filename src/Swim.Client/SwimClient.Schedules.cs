@@ -61,7 +61,18 @@ public sealed partial class SwimClient
     /// <returns>A page of schedules. If <c>NextPageToken</c> isn't empty, pass it as <c>PageToken</c> to get the next page.</returns>
     /// <exception cref="SwimException">The request is invalid, or the cluster is unavailable.</exception>
     public Task<ListSchedulesResponse> ListSchedulesAsync(ListSchedulesRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).ListSchedulesAsync(request, call), TimeSpan.Zero, cancel);
+        OlderNodes.AwaitFilteredAsync(request, _caller.CallAsync(
+            (to, call) => new Schedules.SchedulesClient(to).ListSchedulesAsync(request, call), TimeSpan.Zero, cancel));
+
+    /// <summary>Changes only the cron expression of a schedule, and logs any warnings about it.</summary>
+    internal async Task<Schedule> SetScheduleCronAsync(SetScheduleCronRequest request, CancellationToken cancel)
+    {
+        var saving = _caller.CallAsync(
+            (to, call) => new Schedules.SchedulesClient(to).SetScheduleCronAsync(request, call), TimeSpan.Zero, cancel);
+        var saved = await OlderNodes.AwaitAsync(saving, "how to change only a cron expression", "0.6").ConfigureAwait(false);
+        _scheduleWarnings.Log(_caller.Log, request.Namespace, saved, []);
+        return saved;
+    }
 
     /// <summary>Pauses a schedule. Occurrences are skipped until you resume it.</summary>
     /// <param name="request">The name and namespace of the schedule.</param>

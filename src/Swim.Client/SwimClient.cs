@@ -355,8 +355,8 @@ public sealed partial class SwimClient : IDisposable
     /// </code>
     /// </example>
     public Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync(
-            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListWorkflowsAsync(request, call), TimeSpan.Zero, cancel);
+        OlderNodes.AwaitFilteredAsync(request, _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListWorkflowsAsync(request, call), TimeSpan.Zero, cancel));
 
     /// <summary>
     /// Gets one page of the workflows whose tasks ran twice because of a network partition, or because a node was wrongly considered dead.
