@@ -80,6 +80,7 @@ public static class CommandLine
         root.Add(HistoryCommand.Create(runner));
         root.Add(JournalCommand.Create(runner));
         root.Add(new Schedules.ScheduleCommand(runner).Create());
+        root.Add(new PoolCommand(runner).Create());
         root.Add(NamespaceCommand.Create(runner));
         root.Add(ValidateCommand.Create(runner));
         root.Add(PlanCommand.Create(runner));

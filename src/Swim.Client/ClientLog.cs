@@ -29,4 +29,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(2009, LogLevel.Warning, "A flow may not do what it seems to: {Doubt}")]
     public static partial void DoubtfulFlow(ILogger log, string doubt);
+
+    [LoggerMessage(2150, LogLevel.Warning, "Pausing or resuming '{Name}' might not have the intended effect. {Reason}")]
+    public static partial void DoubtfulPause(ILogger logger, string name, string reason);
 }

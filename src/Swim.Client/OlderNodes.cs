@@ -11,6 +11,7 @@ internal static class OlderNodes
     public const string NewJson = "json4";
 
     private const string NewYaml = "yaml4";
+    private const string LevelFive = "-level5";
 
     public static bool HasKeyRule(SubmitWorkflowRequest request) => request.IfKeyExists > IfKeyExists.Once;
 
@@ -19,6 +20,8 @@ internal static class OlderNodes
     {
         if (HasKeyRule(request) || request.Headers.Count > 0 || request.After.Length > 0 || request.FailureHandler.Length > 0)
             request.Format = NewFormatFor(request.Format);
+        if ((request.EvenIfCancelled || request.MaxDelayMs != 0) && request.Format is NewJson or NewYaml)
+            request.Format = request.Format[..^1] + LevelFive;
     }
 
     /// <inheritdoc cref="Guard(SubmitWorkflowRequest)"/>
@@ -28,10 +31,14 @@ internal static class OlderNodes
     }
 
     /// <summary>Returns a refusal that asks for an upgrade if a node did not know <paramref name="format"/>, and null otherwise.</summary>
-    public static SwimException? ExplainFormat(SwimException refusal, string format) =>
-        format is NewJson or NewYaml && refusal.Message.Contains($"'{format}' is not a format", StringComparison.Ordinal)
-            ? TooOld("key rules, headers, continuations or failure handlers", refusal)
-            : null;
+    public static SwimException? ExplainFormat(SwimException refusal, string format)
+    {
+        if (refusal.Message.Contains("There is no variable $HEADERS.", StringComparison.Ordinal))
+            return TooOld("limits by a header", refusal, "0.6");
+        if (!refusal.Message.Contains($"'{format}' is not a format", StringComparison.Ordinal)) return null;
+        if (format.EndsWith(LevelFive, StringComparison.Ordinal)) return TooOld("MaxDelay or EvenIfCancelled", refusal, "0.6");
+        return format is NewJson or NewYaml ? TooOld("key rules, headers, continuations or failure handlers", refusal) : null;
+    }
 
     /// <summary>Does the same for a schedule. A node that doesn't know dialects quotes the prefix as part of the expression.</summary>
     public static SwimException? Explain(SwimException refusal, CreateScheduleRequest request) =>

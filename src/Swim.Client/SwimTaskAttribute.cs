@@ -92,10 +92,55 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// one limit.
     /// </summary>
     /// <remarks>
-    /// If the handler takes a single record, you can name one of its properties. Calls in which the value is <see langword="null"/> or
-    /// missing share one limit.
+    /// If the handler takes a single record, you can name one of its properties. To use a header, write <c>header:tenant</c>. Calls in
+    /// which the value is <see langword="null"/> or missing share one limit.
     /// </remarks>
     public string? ConcurrencyBy { get; set; }
+
+    /// <summary>
+    /// Gets or sets how many attempts can start in a period across the cluster, such as <c>100/min</c> or <c>5/10s</c>. By default, there
+    /// is no limit.
+    /// </summary>
+    /// <remarks>The count is from 1 to 100,000, and includes retries. The period is a whole number of seconds, up to one day.</remarks>
+    public string? Rate { get; set; }
+
+    /// <summary>Gets or sets a parameter, property or header whose values each get a separate <see cref="Rate"/> limit.</summary>
+    /// <remarks>The syntax is that of <see cref="ConcurrencyBy"/>.</remarks>
+    public string? RateBy { get; set; }
+
+    /// <summary>
+    /// Gets or sets a name under which handlers share their <see cref="Concurrency"/> and <see cref="Rate"/> limits. By default, each
+    /// handler has its own.
+    /// </summary>
+    /// <remarks>Give its handlers the same limits. The name has 1 to 64 letters, digits, underscores, hyphens or periods.</remarks>
+    public string? LimitGroup { get; set; }
+
+    /// <summary>
+    /// Gets or sets a parameter, property or header, such as a tenant's ID, whose values take turns when jobs of one priority are queued.
+    /// </summary>
+    /// <remarks>The syntax is that of <see cref="ConcurrencyBy"/>.</remarks>
+    public string? FairnessBy { get; set; }
+
+    /// <summary>
+    /// Gets or sets the name of a circuit breaker, which holds back attempts while a dependency keeps failing. By default, there is none.
+    /// </summary>
+    /// <remarks>Handlers that use the same name and settings share the breaker. See docs/guide/circuit-breakers.md.</remarks>
+    public string? CircuitBreaker { get; set; }
+
+    /// <summary>Gets or sets how many consecutive failures open the <see cref="CircuitBreaker"/>, up to 10,000.</summary>
+    /// <remarks>The default value, 0, selects five failures.</remarks>
+    public int BreakAfter { get; set; }
+
+    /// <summary>Gets or sets how long the <see cref="CircuitBreaker"/> stays open, from <c>1ms</c> to <c>1d</c>.</summary>
+    /// <remarks>The default is 30 seconds.</remarks>
+    public string? BreakFor { get; set; }
+
+    /// <summary>
+    /// Gets or sets a value indicating whether a job runs only while a majority of the nodes that store it are reachable. The default is
+    /// <see langword="false"/>.
+    /// </summary>
+    /// <remarks>This property applies to jobs and recurring jobs. A step follows the rules of its workflow.</remarks>
+    public bool NeedsMajority { get; set; }
 
     /// <summary>
     /// Gets or sets a value indicating whether the method inherits the settings that it omits from the attribute on its interface method.
@@ -107,7 +152,7 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <see cref="RetryInvalidArguments"/>. Inheriting one of them logs a warning at startup unless you set this property explicitly.
     /// </para>
     /// <para>
-    /// Concurrency limits are always inherited, and a job that you enqueue through the interface always uses both attributes. See
+    /// The other settings are always inherited, and a job that you enqueue through the interface always uses both attributes. See
     /// docs/guide/interfaces.md.
     /// </para>
     /// </remarks>
@@ -119,8 +164,14 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <summary>The index of the input that <see cref="ConcurrencyBy"/> names in the marked method; null if it names none.</summary>
     internal int? LimitInput { get; init; }
 
+    /// <summary>The same for <see cref="RateBy"/>.</summary>
+    internal int? RateInput { get; init; }
+
+    /// <summary>The same for <see cref="FairnessBy"/>.</summary>
+    internal int? FairnessInput { get; init; }
+
     /// <summary>What the keys of its limit begin with. A call under an alias keeps it, and so shares the limit.</summary>
-    internal string LimitName { get; private init; } = name;
+    internal string LimitName { get => LimitGroup is null ? field : $"swim-group:{LimitGroup}"; private init; } = name;
 
     /// <summary>True where it stands for a <see cref="Workflows.SwimWorkflowAttribute"/>.</summary>
     internal bool IsWorkflow { get; init; }
@@ -130,10 +181,18 @@ public sealed class SwimTaskAttribute(string name) : Attribute
 
     internal bool HasLimit => Concurrency != 0 || ConcurrencyBy is not null;
 
+    internal bool HasRate => Rate is not null || RateBy is not null;
+
+    internal bool HasBreaker => CircuitBreaker is not null || BreakAfter != 0 || BreakFor is not null;
+
+    /// <summary>True if anything other than a concurrency limit decides when its jobs start.</summary>
+    internal bool HasStartRules => HasRate || HasBreaker || FairnessBy is not null || NeedsMajority;
+
     /// <summary>False while <see cref="Attempts"/> is its default.</summary>
     internal bool HasAttempts { get; private set; }
 
-    internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || RetryInvalidArguments || HasLimit;
+    internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || RetryInvalidArguments || HasLimit
+        || HasStartRules || LimitGroup is not null;
 
     /// <summary>The name, and then the aliases.</summary>
     internal IEnumerable<string> Names => (Aliases ?? []).Prepend(Name).Distinct();
@@ -151,6 +210,16 @@ public sealed class SwimTaskAttribute(string name) : Attribute
         ConcurrencyBy = ConcurrencyBy,
         LimitInput = LimitInput,
         LimitName = LimitName,
+        LimitGroup = LimitGroup,
+        Rate = Rate,
+        RateBy = RateBy,
+        RateInput = RateInput,
+        FairnessBy = FairnessBy,
+        FairnessInput = FairnessInput,
+        CircuitBreaker = CircuitBreaker,
+        BreakAfter = BreakAfter,
+        BreakFor = BreakFor,
+        NeedsMajority = NeedsMajority,
         IsWorkflow = IsWorkflow,
         Version = Version,
     };

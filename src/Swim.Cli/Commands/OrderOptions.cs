@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Swim.Cli.Output;
+using Swim.Core.Workflows;
 using Swim.V1;
 
 namespace Swim.Cli.Commands;
@@ -28,12 +29,25 @@ internal sealed class OrderOptions
         Description = "With --after, starts even if that workflow fails.",
     };
 
+    private readonly Option<bool> _evenIfCancelled = new("--even-if-cancelled")
+    {
+        Description = "With --after, starts even if that workflow is cancelled.",
+    };
+
+    private readonly Option<string> _maxDelay = new("--max-delay")
+    {
+        Description = "With --if-key-exists replace, limits how long replacements extend the initial delay.",
+        HelpName = "TIME",
+    };
+
     public OrderOptions(Command command)
     {
         _rule.CompletionSources.Add([.. Rules.Keys]);
         command.Add(_rule);
         command.Add(_after);
         command.Add(_evenIfFailed);
+        command.Add(_evenIfCancelled);
+        command.Add(_maxDelay);
     }
 
     /// <summary>Adds them to a request that has its key and namespace.</summary>
@@ -43,6 +57,8 @@ internal sealed class OrderOptions
     {
         request.IfKeyExists = RuleOf(parsed.GetValue(_rule));
         request.EvenIfFailed = parsed.GetValue(_evenIfFailed);
+        request.EvenIfCancelled = parsed.GetValue(_evenIfCancelled);
+        if (parsed.GetValue(_maxDelay) is { } delay) request.MaxDelayMs = MillisecondsOf(delay);
         var parent = parsed.GetValue(_after)?.Trim();
         if (FaultIn(request, parent) is { } fault) throw new BadInputException(fault);
         if (parent is null) return;
@@ -55,6 +71,8 @@ internal sealed class OrderOptions
         { IfKeyExists: not IfKeyExists.Unspecified, IdempotencyKey: "" } => "--if-key-exists needs --key.",
         { IfKeyExists: > IfKeyExists.Once } when parent is not null => "--after cannot be combined with --if-key-exists.",
         { EvenIfFailed: true } when parent is null => "--even-if-failed needs --after.",
+        { EvenIfCancelled: true } when parent is null => "--even-if-cancelled needs --after.",
+        { MaxDelayMs: > 0, IfKeyExists: not IfKeyExists.Replace } => "--max-delay needs --if-key-exists replace.",
         _ when parent is "" => "--after is empty, so nothing was submitted. Give it an ID, or leave it out.",
         _ => null,
     };
@@ -63,6 +81,10 @@ internal sealed class OrderOptions
         given is null ? IfKeyExists.Unspecified
         : Rules.FirstOrDefault(rule => Letters(rule.Key) == Letters(given)) is { Key: not null } found ? found.Value
         : throw new BadInputException($"--if-key-exists '{given}' is no rule: use {string.Join(", ", Rules.Keys)}.");
+
+    private static long MillisecondsOf(string given) => DurationText.TryParse(given, out var delay) && delay.TotalMilliseconds >= 1
+        ? (long)delay.TotalMilliseconds
+        : throw new BadInputException($"--max-delay '{given}' is not a positive duration, such as 30s or 5m.");
 
     private static string Letters(string word) => string.Concat(word.Where(char.IsLetter)).ToUpperInvariant();
 }

@@ -58,6 +58,8 @@ internal static class ResubmitScript
         if (terms.FailureHandler.Length > 0) yield return Option("failure-handler", terms.FailureHandler);
         if (terms.After is { } parent) yield return Option("after", parent.ToString());
         if (terms.EvenIfFailed) yield return "--even-if-failed";
+        if (terms.EvenIfCancelled) yield return "--even-if-cancelled";
+        if (terms.MaxDelayMs > 0) yield return Option("max-delay", FormattableString.Invariant($"{terms.MaxDelayMs}ms"));
     }
 
     private static string Option(string name, string value) => $"--{name}={Quoted(value)}";

@@ -27,12 +27,13 @@ namespace Swim.Client;
 public sealed class SwimBatch
 {
     private readonly SwimClient _client;
+    private readonly IServiceProvider? _scope;
     private readonly List<Submission> _entries = [];
 
     // Results by entry index. A node doesn't remember that a key rule skipped an entry, and would run it if it were sent again later.
     private readonly Dictionary<int, BatchResult> _skipped = [];
 
-    internal SwimBatch(SwimClient client) => _client = client;
+    internal SwimBatch(SwimClient client, IServiceProvider? scope = null) => (_client, _scope) = (client, scope);
 
     /// <summary>Gets the number of entries in the batch.</summary>
     public int Count => _entries.Count;
@@ -67,7 +68,7 @@ public sealed class SwimBatch
         if (naming != options.Json.PropertyNamingPolicy && naming == _client.Json.Chosen?.PropertyNamingPolicy)
             options = options.For(_client.Json);
         var run = FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers, _client.Json.With(options.Json));
-        Add(_client.Surroundings.Hooks.Apply(run, _client.Handlers));
+        Add(_client.Surroundings.Hooks.Apply(run, _client.Handlers, _scope));
     }
 
     /// <summary>Adds a YAML or JSON workflow to the batch.</summary>
@@ -107,5 +108,5 @@ public sealed class SwimBatch
         _entries.Add(entry);
     }
 
-    private void AddJob(LambdaExpression call, JobOptions? options) => Add(JobCalls.Write(_client, call, options));
+    private void AddJob(LambdaExpression call, JobOptions? options) => Add(JobCalls.Write(_client, call, options, _scope));
 }

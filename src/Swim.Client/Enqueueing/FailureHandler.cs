@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
 
@@ -25,5 +26,12 @@ internal sealed record FailureHandler(HandlerCall Target)
             + $"{handlers}.Send({failure})'. The lambda is never run: the cluster calls that handler as a job.", nameof(call));
     }
 
-    public SwimTaskAttribute SettingsIn(HandlerLookup handlers) => handlers.Find(Target).AsHandler("a failure handler").Task;
+    public SwimTaskAttribute SettingsIn(HandlerLookup handlers)
+    {
+        var task = handlers.Find(Target).AsHandler("a failure handler").Task;
+        // Nodes write the job for a report, and know only the limit that ReportHeaders tells them.
+        return !task.HasStartRules && HandlerKey.HeaderIn(task.ConcurrencyBy) is null ? task : throw new ArgumentException(
+            $"The failure handler '{task.Name}' can't have Rate, FairnessBy, CircuitBreaker, NeedsMajority or a limit by a header. "
+            + "Move the setting to a job that it enqueues.");
+    }
 }

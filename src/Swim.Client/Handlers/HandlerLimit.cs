@@ -1,40 +1,40 @@
-using System.Reflection;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
+using Swim.Client.Syntax;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Compiles the limit of a <see cref="SwimTaskAttribute"/>. Jobs, ticks and steps with equal values get the same key.</summary>
-/// <param name="Name">What the key begins with.</param>
-/// <param name="Max">How many attempts may run at once.</param>
-/// <param name="Input">The index of the input that completes the key; null if all calls share one key.</param>
-/// <param name="Member">The member of that input, as JSON names it; null for the whole input.</param>
-internal sealed record HandlerLimit(string Name, int Max, int? Input = null, string? Member = null)
+/// <summary>Compiles the limits, fairness rule and circuit breaker of a <see cref="SwimTaskAttribute"/> into task fields.</summary>
+internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurrency, HandlerKey? rate, HandlerKey? fairness)
 {
     public const int CountMax = 100_000;
 
-    // This bounds a key as the document spells it. A node takes a value of any length.
-    private const int KeyLengthMax = 256;
+    private const int BreakAfterMax = 10_000;
 
-    /// <summary>Gives null for a handler without a limit.</summary>
+    private static readonly TimeSpan PeriodMax = TimeSpan.FromDays(1);
+
+    /// <summary>Returns null for a handler that has none of them.</summary>
     /// <exception cref="ArgumentException">The attribute is wrong.</exception>
     public static HandlerLimit? Of(SwimTaskAttribute task, HandlerInputs inputs, JsonSerializerOptions json)
     {
-        if (!task.HasLimit) return null;
-        if (task.Concurrency == 0) throw Wrong(task, "ConcurrencyBy needs a limit: add Concurrency = 1.");
-        if (task.Concurrency is < 0 or > CountMax) throw Wrong(task, $"Concurrency ({task.Concurrency}) must be 1 to {CountMax}.");
-        var limit = new HandlerLimit(task.LimitName, task.Concurrency);
-        if (task.ConcurrencyBy is not { } by) return limit;
-        if (task.LimitInput is { } input) return limit with { Input = input };
-        var members = MembersOf(inputs, json);
-        // The parameter of a record's constructor may differ from its property in case.
-        var member = members.GetValueOrDefault(by)
-            ?? members.FirstOrDefault(one => one.Key.Equals(by, StringComparison.OrdinalIgnoreCase)).Value;
-        if (member is not null) return limit with { Input = 0, Member = member };
-        var known = string.Join(", ", inputs.All.Select(static one => one.Name).Concat(members.Keys));
-        throw Wrong(task, $"ConcurrencyBy '{by}' is no parameter of the handler, and no property of its only record that JSON has. "
-            + (known.Length == 0 ? "Remove it." : $"Name one of these: {known}."));
+        if (FaultIn(task) is { } fault) throw Wrong(task, fault);
+        if (!task.HasLimit && !task.HasStartRules) return null;
+        return new HandlerLimit(
+            task,
+            task.HasLimit ? KeyOf(task.LimitName, nameof(task.ConcurrencyBy), task.ConcurrencyBy, task.LimitInput) : null,
+            task.HasRate ? KeyOf(task.LimitName, nameof(task.RateBy), task.RateBy, task.RateInput) : null,
+            // A tenant has one share of a pool, however many of its handlers it uses.
+            task.FairnessBy is null ? null : KeyOf("fairness", nameof(task.FairnessBy), task.FairnessBy, task.FairnessInput));
+
+        HandlerKey KeyOf(string name, string setting, string? by, int? input)
+        {
+            if (HandlerKey.Find(name, by, input, inputs, json) is { } key) return key;
+            var known = string.Join(", ", HandlerKey.ChoicesFor(inputs, json));
+            throw Wrong(task, $"{setting} '{by}' is no parameter of the handler, and no property of its only record that JSON has. "
+                + (known.Length == 0 ? "Remove it." : $"Name one of these: {known}.") + " For a header, write 'header:NAME'.");
+        }
     }
 
     /// <summary>Gives what is wrong with a handler's limit, or null.</summary>
@@ -51,56 +51,58 @@ internal sealed record HandlerLimit(string Name, int Max, int? Input = null, str
         }
     }
 
-    /// <summary>Writes an entry of <c>concurrency</c>. <paramref name="valueOf"/> gives the value of an input by its index.</summary>
-    /// <exception cref="ArgumentException">The key is too long for a document.</exception>
-    public JsonObject Write(Func<int, Wire> valueOf)
+    /// <summary>Reports a group whose handlers disagree. Limits with different periods or keys would silently not be shared.</summary>
+    public static IEnumerable<string> FaultsInGroups(IEnumerable<SwimTaskAttribute> tasks) =>
+        from task in tasks
+        where task.LimitGroup is not null
+        group task by task.LimitGroup into same
+        where same.DistinctBy(static one => (one.Concurrency, one.ConcurrencyBy is null, RateOf(one.Rate), one.RateBy is null)).Count() > 1
+        select $"The handlers of LimitGroup '{same.Key}' have different limits: {string.Join(", ", same.Select(static one => one.Name))}. "
+            + "Give them the same Concurrency and Rate, and set ConcurrencyBy and RateBy on all of them or on none.";
+
+    /// <summary>Writes an entry of <c>concurrency</c>, or returns null.</summary>
+    public JsonObject? WriteConcurrency(InputValue valueOf) =>
+        concurrency is null ? null : new JsonObject { ["key"] = concurrency.Write(valueOf), ["max"] = task.Concurrency };
+
+    /// <summary>Adds everything else to a task. The task keeps its own rate limits and its own circuit breaker.</summary>
+    public void AddStartRules(JsonObject fields, InputValue valueOf)
     {
-        var key = Input is { } input ? $"{Name}{Subjects.Separator}{TextOf(Pick(valueOf(input)))}" : Name;
-        return key.Length <= KeyLengthMax ? new JsonObject { ["key"] = key, ["max"] = Max } : throw new ArgumentException(
-            $"The concurrency key of {Name} takes {key.Length} characters in the document, and {KeyLengthMax} are allowed. "
-            + "Pass the value of ConcurrencyBy in the input of the flow instead of writing it into the step, or shorten the names.");
+        if (rate?.Write(valueOf) is { } key)
+            (fields["rate"] ??= new JsonArray()).AsArray().Add(new JsonObject { ["key"] = key, ["max"] = RateOf(task.Rate) });
+        fields.With("fairness", fairness?.Write(valueOf));
+        if (task.CircuitBreaker is not { } category) return;
+        fields["circuit_breaker"] ??= new JsonObject { ["category"] = category }
+            .With("failures", task.BreakAfter > 0 ? task.BreakAfter : null)
+            .With("reset", PeriodOf(task.BreakFor) is { } reset ? Spelling.Duration(reset) : null);
     }
+
+    private static string? FaultIn(SwimTaskAttribute task) => task switch
+    {
+        { Concurrency: 0, ConcurrencyBy: not null } => "ConcurrencyBy needs a limit: add Concurrency = 1.",
+        { Concurrency: < 0 or > CountMax } => $"Concurrency ({task.Concurrency}) must be 1 to {CountMax}.",
+        { Rate: null, RateBy: not null } => "RateBy needs a limit: add one such as Rate = \"100/min\".",
+        { Rate: { } text } when RateOf(text) is null =>
+            $"Rate ('{text}') must be 1 to {CountMax} attempts per period of whole seconds up to a day, such as 100/min or 5/10s.",
+        { LimitGroup: not null, HasLimit: false, HasRate: false } => "LimitGroup needs a limit: add Concurrency or Rate.",
+        { LimitGroup: { } name } when !WorkerTool.IsName(name) => $"LimitGroup ('{name}') must have {WorkerTool.NameRule}.",
+        { CircuitBreaker: null, HasBreaker: true } => "BreakAfter and BreakFor need a name in CircuitBreaker.",
+        { CircuitBreaker: { } name } when !WorkerTool.IsName(name) => $"CircuitBreaker ('{name}') must have {WorkerTool.NameRule}.",
+        { BreakAfter: < 0 or > BreakAfterMax } => $"BreakAfter ({task.BreakAfter}) must be 1 to {BreakAfterMax}.",
+        { BreakFor: { } text } when PeriodOf(text) is null => $"BreakFor ('{text}') must be a duration from 1ms to 1d.",
+        _ => null,
+    };
+
+    private static string? RateOf(string? text)
+    {
+        if (text?.ToLowerInvariant().Split(["/", " per "], StringSplitOptions.TrimEntries) is not [var count, [_, ..] time]) return null;
+        if (!int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var max) || max is < 1 or > CountMax) return null;
+        return PeriodOf(char.IsAsciiDigit(time[0]) ? time : $"1{time}") is { } period && period.Ticks % TimeSpan.TicksPerSecond == 0
+            ? FormattableString.Invariant($"{max}/{period.TotalSeconds}s")
+            : null;
+    }
+
+    private static TimeSpan? PeriodOf(string? text) =>
+        text is not null && DurationReader.TryRead(text, out var time) && time.TotalMilliseconds >= 1 && time <= PeriodMax ? time : null;
 
     private static ArgumentException Wrong(SwimTaskAttribute task, string why) => new($"The limit of '{task.Name}' is not valid. {why}");
-
-    // Maps the names in C# to those in JSON.
-    private static Dictionary<string, string> MembersOf(HandlerInputs inputs, JsonSerializerOptions json)
-    {
-        var members = new Dictionary<string, string>(StringComparer.Ordinal);
-        if (inputs.RecordFor(json) is not { } record) return members;
-        foreach (var property in json.GetTypeInfo(Nullable.GetUnderlyingType(record) ?? record).Properties)
-        {
-            if (property is { Get: not null, IsExtensionData: false, AttributeProvider: MemberInfo member })
-                members[member.Name] = property.Name;
-        }
-
-        return members;
-    }
-
-    // Other constants than texts go through an expression, so that a node spells them as it spells the values of an input.
-    private static string TextOf(Wire value) => value switch
-    {
-        Wire.Constant { Value: null } => "null",
-        Wire.Computed => value.Write()!.GetValue<string>(),
-        Wire.Constant { Value: var text } when text.GetValueKind() == JsonValueKind.String => value.Write()!.GetValue<string>(),
-        _ => Spelling.Embed($"true ? {ExpressionOf(value)} : $RUN"),
-    };
-
-    private static string ExpressionOf(Wire value) => value switch
-    {
-        Wire.Computed computed => $"({computed.Text()})",
-        Wire.Items list => $"[{string.Join(',', list.InOrder.Select(ExpressionOf))}]",
-        Wire.Members map =>
-            "{" + string.Join(',', map.ByName.Select(static one => $"{Spelling.Quote(one.Key)}:{ExpressionOf(one.Value)}")) + " }",
-        _ => $"json({Spelling.Quote(((Wire.Constant)value).Value?.ToJsonString() ?? "null")})",
-    };
-
-    // A member that is absent counts as null, and so does a member of a record that is null.
-    private Wire Pick(Wire input) => input switch
-    {
-        _ when Member is null => input,
-        Wire.Computed whole => new Wire.Computed(() => $"default(default({whole.Text()}, {{}})[{Spelling.Quote(Member)}], null)"),
-        Wire.Members known when known.ByName.TryGetValue(Member, out var value) => value,
-        _ => new Wire.Constant(null),
-    };
 }

@@ -100,6 +100,7 @@ internal sealed class HandlerTable
 
         // The classes behind interfaces, which may have limits too, are known only now.
         faults.AddRange(_byName.SelectMany(static same => same).Select(handler => HandlerLimit.FaultIn(handler, Json)).OfType<string>());
+        faults.AddRange(HandlerLimit.FaultsInGroups(_byName.SelectMany(static same => same).Select(static handler => handler.Settings)));
         if (faults.Count > 0)
             throw new InvalidOperationException(string.Join("\n- ", faults.Distinct().Prepend("The task handlers cannot start:")));
         _services.MayCreate = true;

@@ -3,7 +3,7 @@ using System.Linq.Expressions;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Defines methods to enqueue, find, cancel and reschedule background jobs, and to manage recurring jobs.</summary>
+/// <summary>Defines methods to enqueue, find, retry, pause and cancel background jobs, and to manage recurring jobs.</summary>
 /// <remarks>
 /// <para>
 /// <c>AddSwimNode</c>, <c>AddSwimWorker</c> and <c>AddSwimClient</c> register this interface as a scoped service. The strongly typed
@@ -21,7 +21,7 @@ namespace Swim.Client.Jobs;
 /// </code>
 /// </example>
 [SuppressMessage("Naming", "CA1716", Justification = "The parameter for the namespace has the name that it has in SwimClient.")]
-public interface ISwimJobs
+public partial interface ISwimJobs
 {
     /// <summary>Enqueues a background job from an untyped lambda expression.</summary>
     /// <remarks>

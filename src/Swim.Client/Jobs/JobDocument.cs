@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers;
@@ -90,12 +89,16 @@ internal static class JobDocument
         var task = new JsonObject { ["id"] = TaskId, ["tool"] = handler.Task.Name, ["arguments"] = arguments.References };
         if (handler.Task.IsWorkflow) task["replay"] = true;
         else AddAttempts(task, settings, handler.Task, shape.UsualAttempts);
-        task.With("priority", Spelling.Of(shape.Priority))
-            .With("concurrency", ConcurrencyOf(shape, LimitOf(handler, arguments, shape.Json)));
+        var limits = HandlerLimit.Of(handler.Task, handler.Inputs, shape.Json);
+        limits?.AddStartRules(task, ValueOf);
+        task.With("priority", Spelling.Of(shape.Priority)).With("concurrency", ConcurrencyOf(shape, limits?.WriteConcurrency(ValueOf)));
         var tasks = shape.WaitField is { } field ? Delayed(task, field) : [task];
         var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" }
+            .With("consistency", handler.Task.NeedsMajority ? "majority" : null)
             .With("timeout", handler.Task.IsWorkflow && shape.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
         return Spelling.TextOf(document);
+
+        Wire ValueOf(int input, bool isWhole) => arguments.ValueOf(input, isWhole, Due);
     }
 
     private static string ReplaceWarning(string method) =>
@@ -103,11 +106,6 @@ internal static class JobDocument
         + "To stop the old run, call CancelByKeyAsync before you enqueue.";
 
     private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);
-
-    private static JsonObject? LimitOf(HandlerBinding handler, JobArguments arguments, JsonSerializerOptions json) =>
-        HandlerLimit.Of(handler.Task, handler.Inputs, json) is { } limit
-            ? limit.Write(input => arguments.ValueOf(input, isWhole: limit.Member is null, Due))
-            : null;
 
     private static JsonNode? ConcurrencyOf(JobShape shape, JsonObject? ofHandler)
     {

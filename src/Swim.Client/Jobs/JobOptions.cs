@@ -20,6 +20,14 @@ public sealed record JobOptions
     public TimeSpan? Delay { get; init; }
 
     /// <summary>
+    /// Gets the longest time for which a debounce can postpone the job, up to 3,650 days. By default, there is no limit.
+    /// </summary>
+    /// <remarks>
+    /// This option requires <see cref="KeyRule.Replace"/>. The time counts from the first of a series of jobs that replace each other.
+    /// </remarks>
+    public TimeSpan? MaxDelay { get; init; }
+
+    /// <summary>
     /// Gets the earliest time at which the job can start. By default, or if the time has passed, the job is due immediately.
     /// </summary>
     /// <remarks>You can't set both this property and <see cref="Delay"/>.</remarks>
@@ -56,6 +64,12 @@ public sealed record JobOptions
     /// <summary>Gets a value indicating whether the job also starts if its parent fails. The default is <see langword="false"/>.</summary>
     /// <remarks>This option requires <see cref="After"/>.</remarks>
     public bool EvenIfFailed { get; init; }
+
+    /// <summary>
+    /// Gets a value indicating whether the job also starts if its parent is cancelled. The default is <see langword="false"/>.
+    /// </summary>
+    /// <remarks>This option requires <see cref="After"/>.</remarks>
+    public bool EvenIfCancelled { get; init; }
 
     /// <summary>Gets the headers that the handler and middleware receive in <see cref="TaskContext.Headers"/>.</summary>
     /// <remarks>

@@ -1,3 +1,4 @@
+using Swim.Client.Flows.Compiling;
 using Swim.V1;
 
 namespace Swim.Client.Jobs;
@@ -15,15 +16,24 @@ internal static class JobRelations
         { IfKeyExists: not KeyRule.Once, After: not null } =>
             "After cannot be combined with IfKeyExists. Give the continuation a plain Key, or none.",
         { EvenIfFailed: true, After: null } => "EvenIfFailed needs After. Set that to the Id of the job to wait for.",
-        { After: { } id } when id.Length != IdLength || !id.All(char.IsAsciiHexDigit) || id.All(static digit => digit == '0') =>
+        { EvenIfCancelled: true, After: null } => "EvenIfCancelled needs After. Set that to the Id of the job to wait for.",
+        { MaxDelay: not null, IfKeyExists: not KeyRule.Replace } =>
+            "MaxDelay limits a debounce. Set Key, and IfKeyExists = KeyRule.Replace.",
+        { MaxDelay: { } max } when max.TotalMilliseconds < 1 || max > Spelling.WaitMax =>
+            $"MaxDelay ({max}) must be from 1 ms to {Spelling.WaitMax.Days} days.",
+        { After: { } id } when !IsId(id) =>
             $"After ('{id}') must be the Id of a job, which has {IdLength} hexadecimal digits. To get that for a key, call FindAsync.",
         _ => null,
     };
+
+    public static bool IsId(string id) => id.Length == IdLength && id.All(char.IsAsciiHexDigit) && id.Any(static digit => digit != '0');
 
     public static void AddTo(SubmitWorkflowRequest request, JobOptions options, IEnumerable<string> aliases)
     {
         request.After = options.After ?? "";
         request.EvenIfFailed = options.EvenIfFailed;
+        request.EvenIfCancelled = options.EvenIfCancelled;
+        request.MaxDelayMs = (long)(options.MaxDelay?.TotalMilliseconds ?? 0);
         request.IfKeyExists = options.IfKeyExists switch
         {
             KeyRule.SkipWhileOpen => IfKeyExists.SkipWhileOpen,

@@ -132,7 +132,7 @@ public static class RunTimeSchedules
             : throw new ArgumentException($"'{name}' cannot be the name of a schedule: use {ScheduleSyntax.NameRule}.", nameof(name));
     }
 
-    private static async Task<Schedule?> FindUndeclaredAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
+    internal static async Task<Schedule?> FindUndeclaredAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
     {
         try
         {

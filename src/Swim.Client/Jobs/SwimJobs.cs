@@ -1,10 +1,9 @@
 using System.Linq.Expressions;
-using Grpc.Core;
 
 namespace Swim.Client.Jobs;
 
 /// <summary>Passes the calls of one scope to the program's client.</summary>
-internal sealed class SwimJobs(SwimClient client, IServiceProvider scope) : ISwimJobs
+internal sealed partial class SwimJobs(SwimClient client, IServiceProvider scope) : ISwimJobs
 {
     public async Task<JobInfo> EnqueueAsync(LambdaExpression job, JobOptions? options = null, CancellationToken cancel = default)
     {
@@ -15,14 +14,7 @@ internal sealed class SwimJobs(SwimClient client, IServiceProvider scope) : ISwi
     public async Task<JobStatus?> FindAsync(string key, string @namespace = "", CancellationToken cancel = default)
     {
         if (await client.FindAsync(key, @namespace, cancel).ConfigureAwait(false) is not { } job) return null;
-        try
-        {
-            return JobStatus.Of(await job.StatusAsync(cancel).ConfigureAwait(false));
-        }
-        catch (SwimException deleted) when (deleted.Status == StatusCode.NotFound)
-        {
-            return null;
-        }
+        return await NullIfMissingAsync(job.StatusAsync(cancel)).ConfigureAwait(false) is { } run ? JobStatus.Of(run) : null;
     }
 
     public Task CancelAsync(string id, string @namespace = "", CancellationToken cancel = default) =>

@@ -159,6 +159,8 @@ internal sealed partial class Explainer(
             return Of(task, current, WaitReason.Paused, "Ready, but the cluster is paused after a restore. 'swim cluster resume' continues it.");
         if (hold == HoldReason.WorkflowPaused)
             return Of(task, current, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
+        if (store.System.Pause.Pools.PauseOf(cells, task) is { Name: var paused })
+            return Of(task, current, WaitReason.Paused, $"Ready, but '{paused}' is paused. 'swim pool resume {paused}' continues it.");
         if (PlannerOf(cells) is var other && other != call.Self)
             return Of(task, current, WaitReason.Planner, $"Ready. Its planner {Name(other)} did not answer, so it is unknown whether it waits for a slot or for votes.", since);
         if (call.IsDiskFull)

@@ -42,6 +42,7 @@ internal sealed class KeyCalls(
         if (submit.Terms!.Policy == KeyPolicy.Replace && stored is { } id && store.Find(id) is not { IsComplete: false })
             return submit with { Id = id };
         if (ChainStartOf(submit) is { } start) submit = submit with { Terms = submit.Terms with { ChainStart = start } };
+        if (submit.Terms.MaxDelayMs > 0) submit = submit with { Terms = submit.Terms with { DueByMs = DueByMsOf(submit) } };
         return _late.WithNewestArguments(submit);
     }
 
@@ -126,6 +127,11 @@ internal sealed class KeyCalls(
 
         static CallId CallAt(HlcTimestamp stamp) => new(KeyedJobs.UnixUsOf(stamp), 0);
     }
+
+    // A replacement inherits the deadline of the job that it supersedes, until one of them starts.
+    private long DueByMsOf(SubmitCommand submit) => KeyedJobs.OpenOf(store.Find(submit.Bucket), submit.Namespace, submit.KeyPlace)
+        .Where(static job => job is { Phase: WorkflowPhase.Active, HasStarted: false, Submission.Terms.DueByMs: > 0 })
+        .Select(static job => job.Submission!.Terms!.DueByMs).Append(call.Now.WallMs + submit.Terms!.MaxDelayMs).Min();
 
     private Refused? WhyTaken(SubmitCommand submit, List<WorkflowCells> jobs)
     {

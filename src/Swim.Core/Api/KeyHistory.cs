@@ -49,7 +49,7 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
 
         // A tombstone expires one grace period after its creation time, so a time in the future makes it outlive the earlier jobs.
         var settings = call.Settings.Forgetting;
-        var lifetime = new[] { retention, settings.Retention, 2 * settings.Grace }.Max();
+        var lifetime = new[] { retention, settings.LongestRetention, 2 * settings.Grace }.Max();
         var lifetimeMs = (long)Math.Min(lifetime.TotalMilliseconds, LifetimeMax.TotalMilliseconds);
         var stamp = writes.Tick();
         var previous = bucket.Forgotten.Find(CancelMark.IdOf(record.ShadowPlace));

@@ -23,6 +23,10 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
     private static Refused TooManyNamespaces =>
         new(RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits.");
 
+    private static Refused TooManyPauses => new(RefusalReason.FailedPrecondition, "TOO_MANY_PAUSES",
+        $"A cluster can pause or throttle {PoolPauses.ActiveMax} names at a time, and {PoolPauses.StoredMax} different names in total. "
+        + "Resume some, or pause a whole pool instead of its handlers.");
+
     private Refused? NotOwner => call.Placement.Acts(Buckets.System) ? null : OwnerRefusals.NotOwner;
 
     /// <summary>Removes a member that is Dead or Left; refuses any other.</summary>
@@ -54,6 +58,22 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         if (known.Count >= NamespaceLimits.CountMax && !known.ContainsKey(limits.Name)) return TooManyNamespaces;
         writes.WriteSystem(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
         return Await(asker, _ => new NamespacesShown([limits]));
+    }
+
+    /// <summary>Lists or changes the pauses of pools. A repeated request is written too, so the latest one wins after a partition.</summary>
+    public Reply? Serve(Origin asker, PoolPausesCommand command)
+    {
+        var pauses = store.System.Pause.Pools;
+        var active = pauses.Active.Where(pause => pause.Namespace == command.Namespace).ToList();
+        if (command.Set is not { } change) return new PoolPausesShown(active, AckLevel.None);
+        if ((NotOwner ?? NeededLevel.WhyNotStore(call, store, command)) is { } refusal) return refusal;
+        var key = PoolPauses.KeyOf(change);
+        var addsCell = store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is null;
+        var addsPause = change.IsActive && !active.Exists(pause => pause.Name == change.Name);
+        if ((addsCell && pauses.StoredCount >= PoolPauses.StoredMax) || (addsPause && pauses.Active.Count >= PoolPauses.ActiveMax))
+            return TooManyPauses;
+        writes.WriteSystem(key, CellPayloads.Write((ref writer) => PoolPause.Form.Write(ref writer, change, command.ClusterLevel)));
+        return Await(asker, level => new PoolPausesShown(active, level));
     }
 
     /// <summary>Revokes a token, whether or not one has that ID: tokens are not stored.</summary>

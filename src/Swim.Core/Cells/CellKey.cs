@@ -104,6 +104,9 @@ public enum CellKind : byte
     /// <summary>Max register, of a workflow method's run: the last entry that a planner has found firm. Subkey (term, writer).</summary>
     FirmEntry = 0x22,
 
+    /// <summary>Register, in the system bucket: the pause of a pool or handler. Subkey (hash of namespace, hash of name).</summary>
+    PoolPaused = 0x23,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

@@ -33,6 +33,7 @@ internal sealed record JobTerms
     public const int HeaderJsonBytesMax = (6 * HeaderBytesMax) + 512;
 
     private const int Fields = 6;
+    private const int FieldsWithJobControl = 10;
     private const int ToolBytesMax = 1_024;
 
     public KeyPolicy Policy { get; init; }
@@ -58,6 +59,15 @@ internal sealed record JobTerms
     /// <summary>True if it also starts after a failure of <see cref="After"/>.</summary>
     public bool EvenIfFailed { get; init; }
 
+    /// <summary>True if it also starts after <see cref="After"/> is cancelled.</summary>
+    public bool EvenIfCancelled { get; init; }
+
+    /// <summary>How long a series of replacements may postpone the job, or 0 for no limit.</summary>
+    public long MaxDelayMs { get; init; }
+
+    /// <summary>The wall time at which <see cref="MaxDelayMs"/> ends the job's delay, or 0. Only the planner sets it.</summary>
+    public long DueByMs { get; init; }
+
     /// <summary>The tool that is told of its failure, or an empty text.</summary>
     public string FailureHandler { get; init; } = "";
 
@@ -65,6 +75,8 @@ internal sealed record JobTerms
 
     /// <summary>False if an older node may ignore them. That is so for the call of a plain key alone.</summary>
     public bool NeedsLevel => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
+
+    public bool NeedsJobControl => EvenIfCancelled || MaxDelayMs > 0;
 
     public static JobTerms Read(ref MessagePackReader reader)
     {
@@ -79,21 +91,29 @@ internal sealed record JobTerms
             EvenIfFailed = reader.ReadBoolean(),
             FailureHandler = reader.ReadText(ToolBytesMax),
             ChainStart = fields > Fields ? CallId.Read(ref reader) : default,
+            EvenIfCancelled = fields > Fields + 1 && reader.ReadBoolean(),
+            MaxDelayMs = fields > Fields + 2 ? reader.ReadCount() : 0,
+            DueByMs = fields > Fields + 3 ? reader.ReadCount() : 0,
         };
-        for (var later = Fields + 1; later < fields; later++) Malformed.Skip(ref reader);
+        for (var later = FieldsWithJobControl; later < fields; later++) Malformed.Skip(ref reader);
         return terms;
     }
 
     public static void Write(ref MessagePackWriter writer, JobTerms terms)
     {
-        writer.WriteArrayHeader(terms.ChainStart == default ? Fields : Fields + 1);
+        var fields = terms.NeedsJobControl ? FieldsWithJobControl : Fields + (terms.ChainStart == default ? 0 : 1);
+        writer.WriteArrayHeader(fields);
         writer.Write((byte)terms.Policy);
         terms.Call.Write(ref writer);
         writer.Write(terms.Headers.Span);
         writer.WriteId(terms.After ?? default);
         writer.Write(terms.EvenIfFailed);
         writer.Write(terms.FailureHandler);
-        if (terms.ChainStart != default) terms.ChainStart.Write(ref writer);
+        if (fields > Fields) terms.ChainStart.Write(ref writer);
+        if (!terms.NeedsJobControl) return;
+        writer.Write(terms.EvenIfCancelled);
+        writer.Write(terms.MaxDelayMs);
+        writer.Write(terms.DueByMs);
     }
 
     /// <summary>

@@ -51,7 +51,12 @@ public sealed record SubmitCommand(
 
     internal override bool IsRead => false;
 
-    internal override int OwnerLevel => Terms?.NeedsLevel == true ? JobTerms.Level : 0;
+    internal override int OwnerLevel => Terms switch
+    {
+        { NeedsJobControl: true } => LanguageLevel.OfJobControl,
+        { NeedsLevel: true } => JobTerms.Level,
+        _ => 0,
+    };
 
     internal override int ClusterLevel => Math.Max(OwnerLevel, CanonicalWorkflow.LevelOf(Definition.Span));
 

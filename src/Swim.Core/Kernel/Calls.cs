@@ -41,6 +41,7 @@ internal enum CommandType : byte
     RunStatus = 26,
     ListSteps = 27,
     DiscardSignal = 28,
+    PoolPauses = 29,
 }
 
 /// <summary>The type tag that starts an encoded reply. Never reuse a number.</summary>
@@ -73,6 +74,7 @@ internal enum ReplyType : byte
     JournalPage = 25,
     RunStatus = 26,
     StepPage = 27,
+    PoolPauses = 28,
 }
 
 /// <summary>Maps each command and reply to its tag and encoding, and each command to the component that serves it.</summary>
@@ -104,6 +106,7 @@ internal static class Calls
         Add(CommandType.Schedule, ScheduleCommand.Form, static (api, asker, command) => api.ScheduleServer.Serve(asker, command));
         Add(CommandType.Admit, AdmitCommand.Form, static (api, _, command) => api.Accounts.Admit(command));
         Add(CommandType.Namespaces, NamespacesCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
+        Add(CommandType.PoolPauses, PoolPausesCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
         Add(CommandType.RemoveMember, RemoveMemberCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
         Add(CommandType.RaiseLevel, RaiseLevelCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
         Add(CommandType.RevokeToken, RevokeTokenCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
@@ -132,6 +135,7 @@ internal static class Calls
         Replies.Add(ReplyType.Schedule, ScheduleShown.Form);
         Replies.Add(ReplyType.NamespaceUse, NamespaceUse.Form);
         Replies.Add(ReplyType.Namespaces, NamespacesShown.Form);
+        Replies.Add(ReplyType.PoolPauses, PoolPausesShown.Form);
         Replies.Add(ReplyType.MemberRemoved, MemberRemoved.Form);
         Replies.Add(ReplyType.LevelAccepted, LevelAccepted.Form);
         Replies.Add(ReplyType.TokenRevoked, TokenRevoked.Form);

@@ -154,6 +154,8 @@ public abstract class ReplicaView
     /// <summary>True while the cluster is paused after a restore, as far as this node knows.</summary>
     public bool IsClusterPaused => Store.System.Pause.IsOn;
 
+    internal IReadOnlyList<PoolPause> PoolPauses => Store.System.Pause.Pools.Active;
+
     /// <summary>True when it plans and serves, but for buckets that <see cref="IsInInitialSync"/>.</summary>
     public bool IsReady => Replicator.Readiness.IsReady;
 

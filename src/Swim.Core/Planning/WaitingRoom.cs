@@ -24,8 +24,10 @@ internal sealed class WaitingRoom
     private static readonly TimeSpan Ahead = TimeSpan.FromMilliseconds(200);
 
     private readonly ReplicaCall _call;
+    private readonly ClusterPause _pause;
     private readonly Demands _demands;
     private readonly Preemptions _preemptions;
+    private IReadOnlyList<PoolPause> _seenPauses = [];
     private long _timerTicks = long.MinValue;
     private bool _isInBurst;
     private int _timersAfterStep;
@@ -33,6 +35,7 @@ internal sealed class WaitingRoom
     public WaitingRoom(ReplicaCall call, CellStore store)
     {
         _call = call;
+        _pause = store.System.Pause;
         Retries = new Deadlines(call);
         Breakers = new Breakers(call, Retries);
         Backlog = new Backlog(call, store);
@@ -50,6 +53,9 @@ internal sealed class WaitingRoom
     /// <summary>The tasks that wait for the time of their next attempt.</summary>
     public Deadlines Retries { get; }
 
+    /// <summary>The ready tasks whose pool or handler is paused.</summary>
+    public HashSet<TaskRef> Paused { get; } = [];
+
     public Breakers Breakers { get; }
 
     public Gates Gates { get; }
@@ -64,11 +70,21 @@ internal sealed class WaitingRoom
 
     public UnservedWork Unserved { get; }
 
-    /// <summary>Applies changes of members and workers. Call it before planning.</summary>
+    /// <summary>Applies changes of members, workers and pauses. Call it before planning.</summary>
     public void Refresh()
     {
         _demands.Follow();
         if (Backlog.TakeGone() is { } gone) Drop(gone);
+        var pauses = _pause.Pools.Active;
+        if (pauses != _seenPauses && !pauses.SequenceEqual(_seenPauses))
+        {
+            // Queued tasks need no wake-up, because they are checked again before they are claimed.
+            foreach (var task in Paused.Concat(Gates.Tasks)) Retries.Add(task, TimeSpan.Zero);
+            Paused.Clear();
+            Paused.TrimExcess();
+        }
+
+        _seenPauses = pauses;
     }
 
     /// <summary>The workflow was deleted.</summary>
@@ -80,6 +96,7 @@ internal sealed class WaitingRoom
         {
             Queue.Leave(task);
             Gates.Drop(task);
+            Paused.Remove(task);
             Breakers.Leave(task);
         }
     }
@@ -135,6 +152,7 @@ internal sealed class WaitingRoom
         Retries.Remove(task);
         Queue.Leave(task);
         Gates.Release(task);
+        Paused.Remove(task);
         Breakers.Leave(task);
     }
 

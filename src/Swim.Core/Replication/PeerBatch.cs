@@ -70,7 +70,8 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
 
     private static int BytesOf(PeerMessage message) => HeadBytes + message switch
     {
-        RepairCells cells => cells.Frame.Cells.Sum(DeltaFrame.BytesOf) + BytesOf(cells.Frame.Context) + BytesOf(cells.Since),
+        RepairCells cells => cells.Frame.Cells.Concat(cells.Pause?.Cells ?? []).Sum(DeltaFrame.BytesOf)
+            + BytesOf(cells.Frame.Context) + BytesOf(cells.Since),
         RepairAsk ask => BytesOf(ask.Context) + (ask.Wants.Count * 8),
         _ => 0,
     };

@@ -13,6 +13,7 @@ internal enum HoldReason
     KeyInUse,
     WorkflowPaused,
     ClusterPaused,
+    PoolPaused,
 }
 
 internal static class Holds

@@ -23,7 +23,7 @@ internal sealed record DueLimits(long NowMs, long HorizonMs, ForgettingOptions F
         if (row.LastWriteMs >= HorizonMs) return false;
         if (row.Section == SectionKind.Tombstones) return true;
         return !row.Kind.IsChild && NowMs - row.Place.Created.PhysicalMs > 2 * Forgetting.Grace.TotalMilliseconds
-            && NowMs - row.LastWriteMs > (row.RetentionMs == HistoryRow.NoRetention ? RetentionMs : row.RetentionMs);
+            && NowMs - row.LastWriteMs > row.RetentionMsUnder(Forgetting);
     }
 }
 

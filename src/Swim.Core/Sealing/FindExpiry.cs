@@ -1,6 +1,7 @@
 using System.Collections;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Sealing.Rows;
 
 namespace Swim.Core.Sealing;
@@ -9,7 +10,7 @@ namespace Swim.Core.Sealing;
 /// Reads all packs of a bucket, and finds out when the retention of the unreadable ones ends. Their rows say so. Where those are damaged
 /// too, the file's table says when its last workflow ended, which is enough unless some workflow has a retention of its own.
 /// </summary>
-internal sealed record FindExpiry(IReadOnlyList<PackAddress> Addresses, long RetentionMs) : HistoryJob<FoundExpiry>
+internal sealed record FindExpiry(IReadOnlyList<PackAddress> Addresses, ForgettingOptions Forgetting) : HistoryJob<FoundExpiry>
 {
     public const long Never = long.MaxValue;
 
@@ -32,16 +33,17 @@ internal sealed record FindExpiry(IReadOnlyList<PackAddress> Addresses, long Ret
 
     private long ExpiryOf(RowReader reader, SectionKind kind)
     {
-        var usualMs = kind == SectionKind.Tombstones ? 0 : RetentionMs;
+        var isDeleted = kind == SectionKind.Tombstones;
         try
         {
             // A child is deleted with its parent, whatever its own retention is.
             return reader.Rows(BucketSet.All())
-                .Select(row => row.LastWriteMs + (row.Kind.IsChild ? 0 : row.RetentionMs == HistoryRow.NoRetention ? usualMs : row.RetentionMs))
+                .Select(row => row.LastWriteMs + (row.Kind.IsChild || isDeleted ? 0 : row.RetentionMsUnder(Forgetting)))
                 .DefaultIfEmpty().Max();
         }
         catch (UnreadableHistoryException)
         {
+            var usualMs = isDeleted ? 0 : (long)Forgetting.LongestRetention.TotalMilliseconds;
             return reader.Section.FirstExpiryMs == long.MaxValue ? reader.Section.LastEndMs + usualMs : Never;
         }
     }

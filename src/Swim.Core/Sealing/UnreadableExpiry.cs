@@ -45,7 +45,7 @@ internal sealed class UnreadableExpiry(ReplicaCall call, CellStore store, Replic
 
         _isBusy = true;
         var changes = part.Changes;
-        var job = new FindExpiry([.. part.All], (long)call.Settings.Forgetting.Retention.TotalMilliseconds);
+        var job = new FindExpiry([.. part.All], call.Settings.Forgetting);
         replicator.Jobs.Start(job, found =>
         {
             _isBusy = false;

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
@@ -15,6 +16,12 @@ public sealed record ForgettingOptions
     /// <see cref="Grace"/>, and at most 3,650 days. The default is 7 days.</summary>
     public TimeSpan Retention { get; init; } = TimeSpan.FromDays(7);
 
+    /// <summary>Gets the time to keep a failed job or workflow that doesn't set its own retention, from <see cref="Retention"/> to 3,650
+    /// days. By default, <see cref="Retention"/> applies.</summary>
+    public TimeSpan? FailedRetention { get; init; }
+
+    internal TimeSpan LongestRetention => FailedRetention ?? Retention;
+
     /// <summary>Gets the minimum time for which nodes remember that a workflow was deleted, from 1 second to 3,650 days. It must exceed any
     /// message delay and any difference between two nodes' clocks. The default is 24 hours.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromHours(24);
@@ -31,5 +38,13 @@ public sealed record ForgettingOptions
         if (HintTtl <= TimeSpan.Zero || HintTtl >= Grace) yield return $"--hint-ttl {DurationText.Of(HintTtl)} must be more than zero and less than --grace {DurationText.Of(Grace)}: lower it.";
         if (Retention <= 2 * Grace || Retention > RetentionMax)
             yield return $"--retention {DurationText.Of(Retention)} must be more than twice --grace {DurationText.Of(Grace)} and at most {DurationText.Of(RetentionMax)}: correct one of them.";
+        if (FailedRetention is { } failed && (failed < Retention || failed > RetentionMax))
+        {
+            yield return $"--failed-retention {DurationText.Of(failed)} must be at least --retention {DurationText.Of(Retention)} "
+                + $"and at most {DurationText.Of(RetentionMax)}: correct one of them.";
+        }
     }
+
+    internal TimeSpan RetentionOf(WorkflowState outcome) =>
+        outcome is WorkflowState.Failed or WorkflowState.Partial ? LongestRetention : Retention;
 }

@@ -211,6 +211,10 @@ public sealed record TaskDefinition(
     /// <summary>True where the planner ends it itself.</summary>
     public bool IsControl => ControlTools.Has(Tool);
 
+    /// <summary>True for a plain delay that starts with its workflow.</summary>
+    internal bool IsInitialDelay => this is { Tool: ControlTools.Wait, DependsOn: [], Flow: { Until: null, Section: Section.Tasks } }
+        && !Arguments.ContainsKey("event");
+
     /// <summary>True where it starts because another task failed.</summary>
     internal bool FollowsFailure => Flow.Rule == StartRule.AnyFailed || Flow.Section == Section.OnFailure;
 

@@ -124,6 +124,12 @@ internal static class ApiMethods
             Get("/v1/overview", "Counts the workflows that need a person, the failures, and the last 15 minutes.", ListRefusals)),
         new(Workers, nameof(WorkersService.ListWorkers), Role.Read, Get("/v1/workers", "Lists which workers serve which tasks.", []))
         { Audience = Audience.UsersAndNodes },
+        new(Workers, nameof(WorkersService.ListPausedPools), Role.Read,
+            Get("/v1/paused-pools", "Lists the pools and handlers that are paused or throttled.", ListRefusals)),
+        new(Workers, nameof(WorkersService.PausePool), Role.Operate,
+            Post("/v1/pools/{name}/pause", "Pauses a pool or a handler.", ListRefusals)),
+        new(Workers, nameof(WorkersService.ResumePool), Role.Operate,
+            Post("/v1/pools/{name}/resume", "Resumes a pool or a handler, optionally under a rate limit.", ListRefusals)),
         new(Workflows, nameof(WorkflowsService.ListMerges), Role.Read,
             Get("/v1/merges", "Lists the workflows whose tasks ran twice, in pages.", ListRefusals)),
 

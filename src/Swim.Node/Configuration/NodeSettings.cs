@@ -80,6 +80,8 @@ public static class NodeSettings
             "Starts a node with damaged data even if it knows no replica to restore from. The damaged data is lost.",
             (o, v) => o with { AcceptLogDamage = v }),
         Duration("retention", "How long finished workflows are kept, unless they set their own retention; the same on every node.", (o, v) => o with { Forgetting = o.Forgetting with { Retention = v } }),
+        Duration("failed-retention", "How long failed workflows are kept, if longer than --retention; the same on every node.",
+            (o, v) => o with { Forgetting = o.Forgetting with { FailedRetention = v } }),
         Duration("grace", "How long a member can be unreachable before it delays the deletion of workflows; the same on every node.",
             (o, v) => o with { Forgetting = o.Forgetting with { Grace = v } }),
         Duration("hint-ttl", "How long a substitute node may take to return data to its replicas; the same on every node.",

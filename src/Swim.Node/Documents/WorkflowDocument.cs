@@ -49,7 +49,7 @@ public static class WorkflowDocument
 
     /// <summary>Tells whether a document is read as JSON.</summary>
     internal static bool IsJson(string document, string format) =>
-        format is "json" or "json4" || (format.Length == 0 && LooksLikeJson(document));
+        format is "json" or "json4" or "json-level5" || (format.Length == 0 && LooksLikeJson(document));
 
     private static IEnumerable<string> PathsIn(DocumentNode node) => node.Members.SelectMany(static member => member switch
     {
@@ -70,8 +70,8 @@ public static class WorkflowDocument
 
     private static DocumentReading? ReadTree(string document, string format) => format switch
     {
-        // A submission names one of these formats to be refused by nodes below language level 4.
-        "json4" or "yaml4" => ReadTree(document, format[..^1]),
+        // A submission names one of these formats to be refused by nodes below that language level.
+        "json4" or "yaml4" or "json-level5" or "yaml-level5" => ReadTree(document, format[.."json".Length]),
         "json" => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(document)),
         "yaml" => YamlDocumentReader.ReadText(document),
         "" => ReadTree(document, LooksLikeJson(document) ? "json" : "yaml"),

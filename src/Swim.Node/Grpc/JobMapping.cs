@@ -15,6 +15,7 @@ internal static class JobMapping
 {
     private const int AliasesMax = 64;
     private const int HeadersMax = 64;
+    private const int DelayDaysMax = 3_650;
     private const int HeaderNameLengthMax = 128;
 
     /// <summary>Returns the terms of a submission, or null if it has none.</summary>
@@ -23,9 +24,18 @@ internal static class JobMapping
         var policy = PolicyOf(request);
         var call = request.CallId.Length > 0 ? CallOf(request.CallId) : default;
         var after = ParentOf(request);
+        CheckMaxDelay(request.MaxDelayMs, policy);
         var terms = TermsOf(request.Headers, request.FailureHandler, caller);
         if (policy == KeyPolicy.Once && call == default && after is null) return terms;
-        return (terms ?? new JobTerms()) with { Policy = policy, Call = call, After = after, EvenIfFailed = request.EvenIfFailed };
+        return (terms ?? new JobTerms()) with
+        {
+            Policy = policy,
+            Call = call,
+            After = after,
+            EvenIfFailed = request.EvenIfFailed,
+            EvenIfCancelled = request.EvenIfCancelled,
+            MaxDelayMs = request.MaxDelayMs,
+        };
     }
 
     /// <summary>Returns the terms that a schedule can have too, or null if there are none.</summary>
@@ -93,8 +103,18 @@ internal static class JobMapping
         return policy;
     }
 
+    private static void CheckMaxDelay(long delayMs, KeyPolicy policy)
+    {
+        if (delayMs is < 0 or > DelayDaysMax * TimeSpan.MillisecondsPerDay)
+            throw ApiErrors.Invalid($"max_delay_ms ({delayMs}) must be from 0 to {DelayDaysMax} days.");
+        if (delayMs > 0 && policy != KeyPolicy.Replace)
+            throw ApiErrors.Invalid("max_delay_ms limits a debounce, so it needs a key and the rule 'replace' in if_key_exists.");
+    }
+
     private static WorkflowId? ParentOf(SubmitWorkflowRequest request)
     {
+        if (request is { After: "", EvenIfCancelled: true })
+            throw ApiErrors.Invalid("even_if_cancelled needs after: name the workflow to wait for.");
         if (request.After.Length == 0)
             return request.EvenIfFailed ? throw ApiErrors.Invalid("even_if_failed needs after: name the workflow to wait for.") : null;
         return WorkflowId.TryParse(request.After, out var parent) && parent != default

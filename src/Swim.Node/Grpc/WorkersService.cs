@@ -21,6 +21,15 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         ServeAsync(
             requestStream.ReadAllAsync(), responseStream.WriteAsync, isInProcess: false, ApiCall.Of(context), context.CancellationToken);
 
+    public override Task<V1.PoolChangeResponse> PausePool(V1.PausePoolRequest request, ServerCallContext context) =>
+        new PoolPauseCalls(node, context).PauseAsync(request);
+
+    public override Task<V1.PoolChangeResponse> ResumePool(V1.ResumePoolRequest request, ServerCallContext context) =>
+        new PoolPauseCalls(node, context).ResumeAsync(request);
+
+    public override Task<V1.ListPausedPoolsResponse> ListPausedPools(V1.ListPausedPoolsRequest request, ServerCallContext context) =>
+        new PoolPauseCalls(node, context).ListAsync(request);
+
     public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
     {
         var own = await node.LookAtWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false) ?? [];

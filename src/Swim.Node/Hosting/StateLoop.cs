@@ -63,6 +63,7 @@ internal sealed class StateLoop : IDisposable
     private volatile PoolDirectory _pools = PoolDirectory.Empty;
     private volatile IReadOnlySet<ulong> _revoked = new SortedSet<ulong>();
     private volatile IReadOnlyList<Removal> _removals = [];
+    private volatile IReadOnlyList<PoolPause> _poolPauses = [];
     private volatile string? _whyUnsettled;
     private volatile string? _whyDegraded;
     private volatile string? _methodTrouble;
@@ -198,6 +199,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>True from a restore until the cluster is resumed.</summary>
     public bool IsClusterPaused => _isClusterPaused;
+
+    /// <summary>The pools and handlers that are paused or throttled.</summary>
+    public IReadOnlyList<PoolPause> PoolPauses => _poolPauses;
 
     /// <summary>The node's history files are in this directory; before its log is opened.</summary>
     public void ReadHistoryFrom(IDisk disk)
@@ -486,6 +490,7 @@ internal sealed class StateLoop : IDisposable
         // Before anybody is told of a change of it.
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         _isClusterPaused = _replica.IsClusterPaused;
+        _poolPauses = _replica.PoolPauses;
         _pools = _replica.Pools;
         CarryOutputs();
         _isClockOff = _replica.ClockOffByMs != 0;

@@ -35,6 +35,7 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
             var compiled = await _compiler.CompileAsync(source, Admit, cancel).ConfigureAwait(false);
             var output = ReturnedWorkflow.Encode(compiled.Definition, compiled.Input);
             var level = CanonicalWorkflow.LevelOf(compiled.Definition);
+            if (compiled.Read.Definition.MembersLevel >= LanguageLevel.OfJobControl) level = Math.Max(level, LanguageLevel.OfJobControl);
             return (output, level, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
         }
         catch (RpcException refusal)

@@ -23,6 +23,9 @@ internal sealed class StepDocuments(WorkflowCompiler compiler, Func<ReadDocument
     /// <summary>The different definitions of the calls so far.</summary>
     public IReadOnlyList<byte[]> Canonical => _canonical;
 
+    /// <summary>The language level that every member needs for these definitions.</summary>
+    public int MembersLevel { get; private set; }
+
     public long Bytes { get; private set; }
 
     /// <summary>Checks a document with an input, and returns its place in <see cref="Canonical"/>. The caller holds the room to read.</summary>
@@ -40,6 +43,7 @@ internal sealed class StepDocuments(WorkflowCompiler compiler, Func<ReadDocument
         var source = new WorkflowSource(written[document], "", null, "") { IsStep = true };
         var read = admit(await compiler.FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
         Pay(source.Length + read.Canonical.Length);
+        MembersLevel = Math.Max(MembersLevel, read.Definition.MembersLevel);
         var index = IndexOf(read.Canonical);
         if (readings.Count < ShapesMax) readings.Add((read.Questions!, index));
         return index;

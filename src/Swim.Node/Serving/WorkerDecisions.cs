@@ -29,9 +29,10 @@ internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
     /// <summary>Returns the end of the attempt: the checked answer as its output, or the failure that blocks the run.</summary>
     public async Task<ResultInput> ReadAsync(string token, V1.DecisionAnswer answer, CancellationToken cancel)
     {
-        var reader = new AnswerReader(_compiler, new StepDocuments(_compiler, _returned.Admit, answer.Documents));
+        var steps = new StepDocuments(_compiler, _returned.Admit, answer.Documents);
+        var reader = new AnswerReader(_compiler, steps);
         var (output, failure) = await reader.ReadAsync(answer, cancel).ConfigureAwait(false);
-        failure ??= await RaiseLevelForAsync(answer, cancel).ConfigureAwait(false);
+        failure ??= await RaiseLevelForAsync(answer, steps, cancel).ConfigureAwait(false);
         return failure is null
             ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
             : new ResultInput(token, AttemptOutcomeKind.Failed, default, failure);
@@ -41,11 +42,13 @@ internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
     public async Task<V1.NodeMessage> ReadJournalAsync(string token, V1.ReadJournal read, CancellationToken cancel) =>
         new() { Token = token, Journal = await PageAsync(token, read.After, cancel).ConfigureAwait(false) };
 
-    private async Task<TaskFailure?> RaiseLevelForAsync(V1.DecisionAnswer answer, CancellationToken cancel)
+    private async Task<TaskFailure?> RaiseLevelForAsync(V1.DecisionAnswer answer, StepDocuments steps, CancellationToken cancel)
     {
-        if (!answer.Commands.Any(static command => command.Kind == V1.DecisionCommand.Types.Kind.WaitForStop)) return null;
+        var waitsForStop = answer.Commands.Any(static command => command.Kind == V1.DecisionCommand.Types.Kind.WaitForStop);
+        if (!waitsForStop && steps.MembersLevel < LanguageLevel.OfJobControl) return null;
+        var feature = waitsForStop ? "the option WaitForStop" : "a limit by a header";
         return await _returned.RaiseLevelAsync(LanguageLevel.OfJobControl, cancel).ConfigureAwait(false) is { } refusal
-            ? new TaskFailure(refusal.Code, $"A step has the option WaitForStop. {refusal.Message}", Retryable: false)
+            ? new TaskFailure(refusal.Code, $"A step has {feature}. {refusal.Message}", Retryable: false)
             : null;
     }
 

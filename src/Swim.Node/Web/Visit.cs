@@ -20,6 +20,9 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     /// <summary>True from a restore until the cluster is resumed.</summary>
     public bool IsClusterPaused { get; private init; }
 
+    /// <summary>The pools and handlers that are paused or throttled in the namespace.</summary>
+    public IReadOnlyList<PausedPool> PausedPools { get; private set; } = [];
+
     /// <summary>The one in the address, else the first that is granted.</summary>
     public string Namespace => address["namespace"] is [_, ..] asked ? asked : visitor.Grants.Namespaces is [var one, ..] ? one : "default";
 
@@ -29,7 +32,11 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
         var members = known.Value?.Members.Where(static member => member.State != MemberState.Left) ?? [];
         // n2 comes before n10.
         var ordered = members.OrderBy(static member => member.Name.Length).ThenBy(static member => member.Name, StringComparer.Ordinal);
-        return new Visit(visitor, address, PageClock.Of(request, visitor.NowMs()), [.. ordered]) { IsClusterPaused = known.Value?.Paused == true };
+        var clock = PageClock.Of(request, visitor.NowMs());
+        var visit = new Visit(visitor, address, clock, [.. ordered]) { IsClusterPaused = known.Value?.Paused == true };
+        var paused = visitor.Workers.ListPausedPoolsAsync(new() { Namespace = visit.Namespace, Local = true });
+        visit.PausedPools = (await Answer.OfAsync(paused).ConfigureAwait(false)).Value?.Pools ?? [];
+        return visit;
     }
 
     public static string Short(string id) => id[..Math.Min(id.Length, ShortIdLength)];

@@ -114,6 +114,9 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         if (restored.Ask(new ResumeClusterCommand(), prng.Next(cluster.Nodes.Count)) is var reply && reply is not ClusterResumed { WasPaused: true })
             return $"the resume was answered with {reply}";
 
+        foreach (var pause in cluster.Nodes[0].Replica!.PoolPauses)
+            restored.Ask(new PoolPausesCommand(pause.Namespace, pause with { IsPaused = false, Rate = "" }));
+
         string? Open() => promised.Select(run => WhyNotEnded(cluster, run)).FirstOrDefault(static why => why is not null);
         if (!cluster.RunUntil(() => Open() is null, Within)) return Open();
 

@@ -65,6 +65,7 @@ internal static class EverythingScenario
         ];
         model.AddRange(StartJobClients(recipe, work.Cluster, transcript));
         if (recipe.Has(Feature.Methods)) model.AddRange(StartMethods(recipe, work.Cluster, transcript));
+        if (recipe.Has(Feature.PoolPauses)) model.Add(new PoolPauseClient(work.Cluster).Start(WorkFrom, recipe.HealAt - (4 * Second)));
         if (recipe.Has(Feature.Discovery)) model.Add(DatabaseDiscovery.Start(work.Cluster));
         if (recipe.Has(Feature.RetryStorm)) work.Cluster.OnFault += new RetryStorm(work.Cluster, transcript).OnFault;
         if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));

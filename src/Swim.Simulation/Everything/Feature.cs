@@ -65,4 +65,8 @@ internal enum Feature
 
     // This is a gray failure: the node answers probes, but makes no progress.
     HungDisk,
+
+    // These are for incidents: an operator pauses and throttles pools, and failed work is kept longer.
+    PoolPauses,
+    FailedRetention,
 }

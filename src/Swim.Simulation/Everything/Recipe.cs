@@ -79,7 +79,11 @@ internal sealed class Recipe
 
     /// <summary>The grace has to be longer than the usual faults delay a message or set a clock off.</summary>
     public ForgettingOptions Forgetting => Has(Feature.ShortRetention)
-        ? ForgetScenario.Options with { Retention = TimeSpan.FromSeconds(41 + Draw("retention").Next(15)) }
+        ? ForgetScenario.Options with
+        {
+            Retention = TimeSpan.FromSeconds(41 + Draw("retention").Next(15)),
+            FailedRetention = Has(Feature.FailedRetention) ? TimeSpan.FromSeconds(70) : null,
+        }
         : Has(Feature.Delete) || Has(Feature.Retry) ? LongerThanRun
         : new ForgettingOptions();
 

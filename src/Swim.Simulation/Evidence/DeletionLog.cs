@@ -106,7 +106,8 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
     {
         if (cells.Run?.Outcome.IsTerminal() != true) return "while it was unfinished";
         var ageMs = tombstone.Cell.Timestamp.PhysicalMs - cells.All.Max(static cell => cell.Timestamp).PhysicalMs;
-        var retention = cells.Definition!.Retention ?? cluster.World.Forgetting.Retention;
+        var longer = cells.Run!.Outcome is WorkflowState.Failed or WorkflowState.Partial ? cluster.World.Forgetting.FailedRetention : null;
+        var retention = cells.Definition!.Retention ?? longer ?? cluster.World.Forgetting.Retention;
         return ageMs + UsualSkewMs < retention.TotalMilliseconds ? $"without a request, {ageMs} ms after its last change" : null;
     }
 

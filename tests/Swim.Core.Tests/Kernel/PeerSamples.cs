@@ -40,6 +40,12 @@ internal static class PeerSamples
     [
         new Forward(1, new RetryCommand("default", Workflow) { IsBulk = true }),
         new AttemptHasKey(Attempt) { AcceptsLateSuccess = true },
+        new Forward(1, new PoolPausesCommand("default", new PoolPause("default", "mail", true, "", "down", "operator", 7))),
+        new ForwardAnswer(1, new PoolPausesShown([new PoolPause("default", "mail:send", false, "5/1s")], AckLevel.K)),
+        new Forward(1, new SubmitCommand(Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K)
+        {
+            Terms = new JobTerms { After = Workflow, EvenIfCancelled = true, MaxDelayMs = 5, DueByMs = 9 },
+        }),
         new Forward(1, new DiscardSignalCommand("default", Workflow, "go", "1")),
         new ForwardAnswer(1, new RunStatus(default, 0, [], 0, [], 0, [], "", "") { DiscardedEvents = [("go", "1")] }),
         new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { ReplacedTerms = new JobTerms() }),

@@ -18,6 +18,20 @@ public sealed class PauseTests
     private const string Slow = """{"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":30000,"value":1}}]}""";
 
     [Fact]
+    public void A_paused_pool_stays_paused_after_a_restore()
+    {
+        var cluster = new SealingCluster();
+        var pause = new PoolPause("default", "mail", IsPaused: true, Reason: "outage");
+        Assert.IsType<PoolPausesShown>(cluster.Ask(new PoolPausesCommand("default", pause)));
+
+        var restored = cluster.Restore(cluster.BackUp(), nodes: 2, batchBytes: 1);
+        restored.Resume();
+        restored.Run(5);
+
+        Assert.All(restored.Simulator.Nodes, node => Assert.Equal([pause], node.Replica!.PoolPauses));
+    }
+
+    [Fact]
     public void Nothing_starts_fires_times_out_or_expires_until_the_resume()
     {
         var cluster = new SealingCluster(adjust: static world => world.Forgetting = SealingCluster.Keeping(25));

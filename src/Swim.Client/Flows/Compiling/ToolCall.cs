@@ -86,21 +86,23 @@ internal sealed record ToolCall(string Tool)
                 .With("adaptive", limit.IsAdaptive ? true : null)),
     ]);
 
-    private JsonObject Write(Wire? arguments, Wire input, JsonSerializerOptions json) => new JsonObject { ["tool"] = Tool }
-        .With("arguments", arguments?.Write())
-        .With("retry", Attempts is null ? null : WriteRetry())
-        .With("timeout_ms", Spelling.Milliseconds(Timeout))
-        .With("at_most_once", IsAtMostOnce ? true : null)
-        .With("priority", Spelling.Of(Priority))
-        .With("concurrency", WriteConcurrency(input, json))
-        .With("rate", Write(Rates, input, json))
-        .With("circuit_breaker", Breaker?.DeepClone());
-
-    private JsonArray? WriteConcurrency(Wire input, JsonSerializerOptions json)
+    private JsonObject Write(Wire? arguments, Wire input, JsonSerializerOptions json)
     {
-        var limits = Write(Concurrency, input, json);
-        if (DeclaredLimit is not null) (limits ??= []).Add(DeclaredLimit.Write(index => Arguments!.Values[index].Shape([input], json)));
-        return limits;
+        var concurrency = Write(Concurrency, input, json);
+        if (DeclaredLimit?.WriteConcurrency(InputOf) is { } declared) (concurrency ??= []).Add(declared);
+        var task = new JsonObject { ["tool"] = Tool }
+            .With("arguments", arguments?.Write())
+            .With("retry", Attempts is null ? null : WriteRetry())
+            .With("timeout_ms", Spelling.Milliseconds(Timeout))
+            .With("at_most_once", IsAtMostOnce ? true : null)
+            .With("priority", Spelling.Of(Priority))
+            .With("concurrency", concurrency)
+            .With("rate", Write(Rates, input, json))
+            .With("circuit_breaker", Breaker?.DeepClone());
+        DeclaredLimit?.AddStartRules(task, InputOf);
+        return task;
+
+        Wire InputOf(int index, bool isWhole) => Arguments!.Values[index].Shape([input], json);
     }
 
     private JsonObject WriteRetry() => new JsonObject { ["max_attempts"] = Attempts }

@@ -24,6 +24,12 @@ internal static class ContractWarnings
                 + $"Jobs from a program that knows only {TypeNames.Of(type)} do not keep to it. Move the limit there.";
         }
 
+        if (StartRulesOf(handler.Settings).Zip(StartRulesOf(known)).Any(static two => two.First?.Equals(two.Second) == false))
+        {
+            yield return $"{running} sets a Rate, LimitGroup, FairnessBy, CircuitBreaker or NeedsMajority that {declared} does not have. "
+                + $"Jobs from a program that knows only {TypeNames.Of(type)} don't get it. Move the setting there.";
+        }
+
         if (!new HandlerInputs(handler.Method.GetParameters()).HasNamesOf(new HandlerInputs(contract.Method.GetParameters())))
             yield return $"{running} and {declared} name their parameters differently. Arguments are stored by name, so make them equal.";
         if (type.IsInterface && handler.Owner.Suffix is null && services.ClassOf(type) is { } other && other != handler.Class)
@@ -36,4 +42,7 @@ internal static class ContractWarnings
     private static bool HaveSameLimit(SwimTaskAttribute one, SwimTaskAttribute other) =>
         (one.Concurrency, one.LimitInput) == (other.Concurrency, other.LimitInput)
         && (one.LimitInput is not null || one.ConcurrencyBy == other.ConcurrencyBy);
+
+    private static object?[] StartRulesOf(SwimTaskAttribute task) =>
+        [task.Rate, task.RateBy, task.LimitGroup, task.FairnessBy, task.CircuitBreaker, task.NeedsMajority ? true : null];
 }

@@ -31,7 +31,8 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
         var skipsInterfaces = (called ?? this) is { IsOnInterface: false, Task.InheritInterfaceSettings: false };
         var same = all.Where(mark => mark.Task.Name == Task.Name && HandlerRules.AreValid(mark.Task)).Append(this)
             .Where(mark => !(skipsInterfaces && mark.IsOnInterface)).Select(static mark => mark.Task).ToList();
-        var limited = all.Append(this).FirstOrDefault(mark => mark.Task.Name == Task.Name && mark.Task.HasLimit);
+        var (limited, rated) = (First(static task => task.HasLimit), First(static task => task.HasRate));
+        var (fair, breaker) = (First(static task => task.FairnessBy is not null), First(static task => task.HasBreaker)?.Task);
         var merged = new SwimTaskAttribute(WithSuffix(Task.Name, suffix))
         {
             Aliases = [.. (Task.Aliases ?? []).Select(alias => WithSuffix(alias, suffix))],
@@ -40,13 +41,26 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
             RetryInvalidArguments = same.Exists(static task => task.RetryInvalidArguments),
             Concurrency = limited?.Task.Concurrency ?? 0,
             ConcurrencyBy = limited?.Task.ConcurrencyBy,
-            LimitInput = limited?.FindLimitInput(),
+            LimitInput = limited?.FindInput(limited.Task.ConcurrencyBy),
+            LimitGroup = First(static task => task.LimitGroup is not null)?.Task.LimitGroup,
+            Rate = rated?.Task.Rate,
+            RateBy = rated?.Task.RateBy,
+            RateInput = rated?.FindInput(rated.Task.RateBy),
+            FairnessBy = fair?.Task.FairnessBy,
+            FairnessInput = fair?.FindInput(fair.Task.FairnessBy),
+            CircuitBreaker = breaker?.CircuitBreaker,
+            BreakAfter = breaker?.BreakAfter ?? 0,
+            BreakFor = breaker?.BreakFor,
+            NeedsMajority = First(static task => task.NeedsMajority) is not null,
             IsWorkflow = Task.IsWorkflow,
             // A version belongs to the code, under whichever name that runs.
             Version = all.Append(this).Max(static mark => mark.Task.Version),
         };
         if (same.Find(static task => task.HasAttempts) is { } counted) merged.Attempts = counted.Attempts;
         return merged;
+
+        TaskMark? First(Predicate<SwimTaskAttribute> sets) =>
+            all.Append(this).FirstOrDefault(mark => mark.Task.Name == Task.Name && sets(mark.Task));
     }
 
     private static string WithSuffix(string name, string? suffix) => suffix is null ? name : $"{name}-{suffix}";
@@ -54,6 +68,6 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
     private static bool IsSet(string? timeout) => !string.IsNullOrWhiteSpace(timeout);
 
     // Other declarations of the method may have other names for the parameter, but they have it in the same place.
-    private int? FindLimitInput() => new HandlerInputs(Method.GetParameters()).All.Index()
-        .Where(input => input.Item.Name == Task.ConcurrencyBy).Select(static input => (int?)input.Index).FirstOrDefault();
+    private int? FindInput(string? name) => new HandlerInputs(Method.GetParameters()).All.Index()
+        .Where(input => input.Item.Name == name).Select(static input => (int?)input.Index).FirstOrDefault();
 }

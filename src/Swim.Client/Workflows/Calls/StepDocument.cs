@@ -66,12 +66,14 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         };
         if ((JobDocument.FaultIn(job) ?? FaultIn(options)) is { } fault) throw new ArgumentException(fault);
         var task = new JsonObject { ["id"] = TaskId, ["tool"] = call.Task.Name, ["arguments"] = call.Arguments.References };
+        var declared = call.Inputs is { } inputs ? HandlerLimit.Of(call.Task, inputs, json) : null;
         JobDocument.AddAttempts(task, job, call.Task, options.AtMostOnce ? 1 : JobDocument.UsualAttempts)
             .With("at_most_once", options.AtMostOnce ? true : null)
             .With("priority", Spelling.Of(options.Priority))
-            .With("concurrency", ListOf(DeclaredLimit(), options.Concurrency is { } max ? LimitOf(max) : null))
+            .With("concurrency", ListOf(declared?.WriteConcurrency(InputOf), options.Concurrency is { } max ? LimitOf(max) : null))
             .With("rate", options.Rate is var (count, period) ? ListOf(LimitOf($"{count}/{(int)period.TotalSeconds}s")) : null)
             .With("circuit_breaker", options.CircuitBreaker is { } name ? new JsonObject { ["category"] = Spelling.AsText(name) } : null);
+        declared?.AddStartRules(task, InputOf);
         AddPolicy(task["retry"]!.AsObject());
         return task;
     }
@@ -109,9 +111,7 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         .With("jitter", options.JitterPercent > 0 ? $"{options.JitterPercent}%" : null)
         .With("non_retryable", options.NonRetryable is [_, ..] codes ? new JsonArray([.. codes.Select(code => (JsonNode)code)]) : null);
 
-    private JsonObject? DeclaredLimit() => call.Inputs is { } inputs && HandlerLimit.Of(call.Task, inputs, json) is { } limit
-        ? limit.Write(input => call.Arguments.ValueOf(input, isWhole: limit.Member is null, Extra))
-        : null;
+    private Wire InputOf(int index, bool isWhole) => call.Arguments.ValueOf(index, isWhole, Extra);
 
     private JsonObject LimitOf(JsonNode max) =>
         new() { ["key"] = Subjects.Join(call.Task.Name, options.LimitBy is { } by ? MoveToInput(Wire.Of(by)) : null), ["max"] = max };
@@ -124,8 +124,11 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         var limit = HandlerLimit.Of(undo.Task, undo.Arguments.Inputs, json);
         var task = new JsonObject { ["tool"] = undo.Task.Name }
             .With("arguments", arguments is null ? null : MoveMembers(arguments).Write())
-            .With("concurrency", ListOf(limit?.Write(input => MoveToInput(undo.Arguments.Values[input].Shape([Result], json)))));
+            .With("concurrency", ListOf(limit?.WriteConcurrency(UndoInputOf)));
+        limit?.AddStartRules(task, UndoInputOf);
         return JobDocument.AddAttempts(task, new JobOptions { Attempts = options.UndoAttempts }, undo.Task, JobDocument.UsualAttempts);
+
+        Wire UndoInputOf(int index, bool isWhole) => MoveToInput(undo.Arguments.Values[index].Shape([Result], json));
     }
 
     private Wire.Members MoveMembers(Wire.Members map) =>

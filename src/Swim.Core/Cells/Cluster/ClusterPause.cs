@@ -2,28 +2,35 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>Whether the cluster is paused, as the system bucket tells. A restore writes that, and a person ends it.</summary>
+/// <summary>Reads from the system bucket what is paused: the whole cluster after a restore, or single pools and handlers.</summary>
 internal sealed class ClusterPause(CellStore store)
 {
     public static readonly CellKey Key = new(SystemCells.Id, CellKind.ClusterPaused, default);
 
     private long _version;
-    private DeltaFrame? _frame;
+    private Snapshot _snapshot = new(IsOn: false, new PoolPauses([]), Frame: null);
 
-    public bool IsOn => Frame is not null;
+    /// <summary>True while the whole cluster is paused.</summary>
+    public bool IsOn => Read().IsOn;
 
-    /// <summary>The cell that says so, for another node; null while the cluster is not paused.</summary>
-    public DeltaFrame? Frame
-    {
-        get
-        {
-            if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return _frame;
-            _version = bucket.Version;
-            var cell = bucket.Find(Key.Workflow)?.Find(Key.Kind, Key.Subkey);
-            var isOn = cell is not null && CellPayloads.Read(cell, static (ref from) => from.ReadBoolean());
-            return _frame = isOn ? DeltaFrame.Repair(Buckets.System, [cell!], null) : null;
-        }
-    }
+    public PoolPauses Pools => Read().Pools;
+
+    /// <summary>The cells of all active pauses, or null. A node must receive them no later than the work that they hold back.</summary>
+    public DeltaFrame? Frame => Read().Frame;
 
     public static byte[] Encode(bool isOn) => CellPayloads.Write((ref writer) => writer.Write(isOn));
+
+    private Snapshot Read()
+    {
+        if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return _snapshot;
+        _version = bucket.Version;
+        var system = bucket.Find(SystemCells.Id);
+        var cell = system?.Find(Key.Kind, Key.Subkey);
+        var isOn = cell is not null && CellPayloads.Read(cell, static (ref from) => from.ReadBoolean());
+        var pools = new PoolPauses([.. system?.OfKind(CellKind.PoolPaused) ?? []]);
+        IReadOnlyList<Cell> active = isOn ? [cell!, .. pools.Cells] : pools.Cells;
+        return _snapshot = new(isOn, pools, active.Count > 0 ? DeltaFrame.Repair(Buckets.System, active, null) : null);
+    }
+
+    private sealed record Snapshot(bool IsOn, PoolPauses Pools, DeltaFrame? Frame);
 }

@@ -232,6 +232,7 @@ public static class CellPayloads
             case CellKind.RunZone: RunZone.Read(ref reader); break;
             case CellKind.TriggeredRun: reader.ReadId(); break;
             case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
+            case CellKind.PoolPaused: return PoolPauses.KeyOf(PoolPause.Form.Read(ref reader)) == cell.Key;
             case CellKind.Votes: VoterTotals.Read(ref reader); break;
             case CellKind.SkippedCall: CallId.Read(ref reader); break;
             case CellKind.AwaitedParent: AwaitedParent.Read(ref reader); break;

@@ -62,8 +62,9 @@ internal sealed class ClaimGrants(
     {
         if (WaitsForMemory(cells, task)) return HoldReason.OwnerMemoryFull;
         if (cells.IsHaltedByFork || (cells.IsStep && !task.IsReplayed && IsBlockedByMemory(cells.Parent!))) return HoldReason.MethodBlocked;
-        var reason = Holds.Of(cells, task);
-        return reason == HoldReason.None && store.System.Pause.IsOn ? HoldReason.ClusterPaused : reason;
+        if (Holds.Of(cells, task) is not HoldReason.None and var reason) return reason;
+        if (store.System.Pause.IsOn) return HoldReason.ClusterPaused;
+        return store.System.Pause.Pools.PauseOf(cells, task) is null ? HoldReason.None : HoldReason.PoolPaused;
     }
 
     /// <summary>If the task may not start, releases its limits, arranges for it to be planned again, and returns true.</summary>
@@ -78,6 +79,7 @@ internal sealed class ClaimGrants(
         else waiting.Leave(new TaskRef(cells.Id, task.Index));
 
         if (reason == HoldReason.OwnerMemoryFull) Oldest.Await(cells, task);
+        if (reason == HoldReason.PoolPaused) waiting.Paused.Add(new TaskRef(cells.Id, task.Index));
         if (reason == HoldReason.WorkflowPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         return true;
     }
@@ -95,7 +97,7 @@ internal sealed class ClaimGrants(
     {
         var (cells, task, generation, number) = next;
         if (TryHold(cells, task) || TryHoldLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
-        var terms = new TaskTerms(cells, task, call.Now);
+        var terms = new TaskTerms(cells, task, call.Now, store.System.Pause.Pools.ThrottlesOf(cells, task));
         if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
         else if (terms.Failure is null && !waiting.Breakers.Lets(terms, number)) WaitForBreaker(terms, number);
         else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, number)) waiting.Queue.Leave(terms.Ref);

@@ -23,7 +23,7 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
             values.Fail(ToolFailureCode.InvalidArgument, fault);
         var after = Events.LastUsed(scope.Cells, scope.Task!.Value, scope.Generation);
         if (values.Failure is { } failure) controls.Refuse(scope, failure);
-        else controls.Begin(scope, new FollowedWait(after, WaitTerms.DeadlineMs(arguments, call.Now.WallMs)));
+        else controls.Begin(scope, new FollowedWait(after, Math.Min(WaitTerms.DeadlineMs(arguments, call.Now.WallMs), DueByMsOf(scope))));
     }
 
     /// <summary>Also after its end: an earlier event may arrive from the other side of a partition.</summary>
@@ -49,6 +49,11 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
 
         memory.NewEvents = [];
     }
+
+    private static long DueByMsOf(ValueScope scope) =>
+        scope.Cells.Submission!.Terms is { DueByMs: > 0 and var dueByMs } && scope.Cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
+            ? dueByMs
+            : long.MaxValue;
 
     private static IEnumerable<(WorkflowId Workflow, int Task)> WaitsOf(WorkflowCells cells) =>
         cells.Definition!.Tasks.Where(static task => task.Tool == ControlTools.Wait).Select(task => (cells.Id, task.Index));

@@ -46,7 +46,8 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
     }
 
     private static bool Releases(WorkflowCells cells, WorkflowState outcome) => outcome == WorkflowState.Succeeded
-        || (outcome is WorkflowState.Failed or WorkflowState.Partial && cells.Submission!.Terms!.EvenIfFailed);
+        || (outcome is WorkflowState.Failed or WorkflowState.Partial && cells.Submission!.Terms!.EvenIfFailed)
+        || (outcome == WorkflowState.Cancelled && cells.Submission!.Terms!.EvenIfCancelled);
 
     private void FollowHeld(WorkflowCells cells, WorkflowCells parent, WorkflowState outcome)
     {

@@ -21,9 +21,13 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private const int AheadMax = 1_024;
 
     private readonly Dictionary<TaskRef, Passage> _passages = [];
-    private readonly Turnstile<WorkflowId> _places = new(call.Settings.Aging);
-    private readonly Turnstile<(LimitKey, OnLimit, Kind, ulong)> _asking = new(call.Settings.Aging);
-    private readonly Turnstile<Kind> _ahead = new(call.Settings.Aging);
+    private readonly Turnstile<Passage, WorkflowId> _places = new(call.Settings.Aging);
+    private readonly Turnstile<Passage, (LimitKey, OnLimit, Kind, ulong)> _asking = new(call.Settings.Aging);
+    private readonly Turnstile<Passage, Kind> _ahead = new(call.Settings.Aging);
+
+    // The memory of a passage is accounted for only if its task has limits of its own. So a throttled backlog gets only a few passages.
+    private readonly Turnstile<Throttled, (string Namespace, TaskNeed Need)> _throttled = new(call.Settings.Aging);
+
     private readonly PermitBook _permits = new(call);
     private readonly Trials _trials = new(call);
     private readonly Queue<TaskRef> _moved = [];
@@ -53,9 +57,9 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     public void Hold(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
     {
         _trials.Hold(cells, task);
-        if (!IsLimited(cells, task)) return;
+        _throttled.Leave(new(new TaskRef(cells.Id, task.Index)));
         var known = Find(new TaskRef(cells.Id, task.Index), generation, attempt);
-        if (known is { HasStarted: true }) return;
+        if (known?.HasStarted ?? !IsLimited(cells, task)) return;
         var passage = known ?? Open(cells, new TaskTerms(cells, task, call.Now), generation, attempt);
         (passage.HasStarted, passage.HasPlace) = (true, true);
         if (LimitOf(cells) is var (owner, max)) _places.Force(passage, owner, max);
@@ -90,6 +94,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     {
         Close(task, isHandedOver: false);
         _trials.Release(task);
+        _throttled.Leave(new(task));
     }
 
     /// <summary>Its workflow has ended, or another node plans it now.</summary>
@@ -97,6 +102,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     {
         if (_passages.ContainsKey(task)) Close(task, IsHandedOver(task));
         if (_trials.Tasks.Contains(task)) _trials.Release(task, IsHandedOver(task));
+        _throttled.Leave(new(task));
     }
 
     /// <summary>Why a limit cancels the task; null where none does.</summary>
@@ -106,6 +112,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     public string? WhyHeld(TaskRef task)
     {
         if (_trials.WhyHeld(task) is { } trial) return trial;
+        if (_throttled.InTheWayOf(new(task)) is not null) return "the rate limit under which its pool or handler was resumed.";
         if (_passages.GetValueOrDefault(task) is not { HasStarted: false } passage) return null;
         if (_places.InTheWayOf(passage) is { } others)
             return $"the workflow's max_concurrency. {LimitWords.HeldBy(others.Select(static one => one.Terms.Task.Id), others.Count)}";
@@ -129,18 +136,19 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         while (!PostponesAsking && _askedInTurn < AheadMax && _asking.TakeAdmitted() is { } asking)
         {
             _askedInTurn++;
-            if (asking.Permits.Count == 0) _ahead.Enter(asking, KindOf(asking), AheadMax);
+            if (asking.Permits.Count == 0) _ahead.Enter(asking, KindOf(asking), AheadMax, asking.Terms.Precedence);
             else _permits.Want(asking, asking.Awaited!);
         }
 
         while (_ahead.TakeAdmitted() is { } ahead) _permits.Want(ahead, ahead.Awaited!);
-        return _moved.TryDequeue(out var task) ? task : _trials.TakeMoved();
+        return _moved.TryDequeue(out var task) ? task : _trials.TakeMoved() ?? _throttled.TakeAdmitted()?.Task;
     }
 
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
         _places.Age(call.Now.WallMs);
+        _throttled.Age(call.Now.WallMs);
         _trials.Tend();
         foreach (var permit in _permits.Renew().Where(permit => GiveUpLapsed(permit.Passage))) _moved.Enqueue(permit.Passage.Terms.Ref);
     }
@@ -172,13 +180,29 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
 
     private bool LimitsLet(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {
-        if (!IsLimited(cells, terms.Task)) return true;
+        if (_passages.GetValueOrDefault(terms.Ref) is { HasStarted: false } old && !old.Terms.Throttles.SequenceEqual(terms.Throttles))
+            Close(terms.Ref, isHandedOver: false);
+        if (!IsLimited(cells, terms.Task))
+        {
+            if (!TryEnterThrottle(cells, terms)) return false;
+            if (terms.Throttles.Length == 0) return true;
+        }
+
         if (Find(terms.Ref, generation, attempt) is { } known)
             return known.HasStarted || (!GiveUpLapsed(known) && known is { HasPlace: true, Awaited: null });
         var passage = Open(cells, terms, generation, attempt);
-        if (LimitOf(cells) is var (owner, max)) _places.Enter(passage, owner, max);
+        if (LimitOf(cells) is var (owner, max)) _places.Enter(passage, owner, max, terms.Precedence);
         else GoOn(passage);
         return false;
+    }
+
+    private bool TryEnterThrottle(WorkflowCells cells, TaskTerms terms)
+    {
+        var task = new Throttled(terms.Ref);
+        if (terms.Throttles.Length == 0) _throttled.Leave(task);
+        else if (!_throttled.IsInside(task))
+            _throttled.Enter(task, (cells.Submission!.Namespace, terms.Task.Need), AheadMax, terms.Precedence);
+        return terms.Throttles.Length == 0 || _throttled.IsInside(task);
     }
 
     private bool IsHandedOver(TaskRef task) => store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true;
@@ -221,7 +245,8 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     {
         passage.HasPlace = true;
         var fairness = passage.Terms.Precedence.Key % FairnessClasses;
-        if (passage.Awaited is { } next) _asking.Enter(passage, (passage.KeyOf(next), next.OnLimit, KindOf(passage), fairness), AskingMax);
+        if (passage.Awaited is { } next)
+            _asking.Enter(passage, (passage.KeyOf(next), next.OnLimit, KindOf(passage), fairness), AskingMax, passage.Terms.Precedence);
         else _moved.Enqueue(passage.Terms.Ref);
     }
 
@@ -250,4 +275,6 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
 
     // Tasks of one kind compete for the same slots, as equals.
     private readonly record struct Kind(TaskNeed Need, Priority Priority, ulong? BoundTo);
+
+    private sealed record Throttled(TaskRef Task);
 }

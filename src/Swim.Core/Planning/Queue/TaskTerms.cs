@@ -3,6 +3,7 @@ using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Keys;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -15,14 +16,18 @@ internal sealed class TaskTerms
     private const int KeyBytesMax = 256;
     private readonly WorkflowCells _cells;
 
-    public TaskTerms(WorkflowCells cells, TaskDefinition task, Now now)
+    public TaskTerms(WorkflowCells cells, TaskDefinition task, Now now, params Limit[] throttles)
     {
-        (_cells, Task) = (cells, task);
+        (_cells, Task, Throttles) = (cells, task, throttles);
         var (fairness, placement) = (task.Scheduling.Fairness, task.Scheduling.Placement);
         var sinceMs = now.WallMs - (long)cells.WaitOf(task, now).TotalMilliseconds;
+        // An overdue debounced job inherits its place in the queue. Otherwise, each replacement would go to the end of a backlog.
+        if (cells.HasReusableKey && cells.Submission!.Terms is { DueByMs: > 0 and var dueByMs } && !cells.HasStarted)
+            sinceMs = Math.Min(sinceMs, dueByMs);
         Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
         Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? (cells.Lineage?.Root ?? cells.Id).Place : null;
-        Limits = IsPlain(task.Scheduling.Limits) ? task.Scheduling.Limits : [.. Ordered(task.Scheduling.Limits)];
+        var limits = throttles.Length == 0 ? task.Scheduling.Limits : [.. task.Scheduling.Limits, .. throttles];
+        Limits = IsPlain(limits) ? limits : [.. Ordered(limits)];
         if (task.Scheduling.Breaker is { } rule) Breaker = new(cells.Submission!.Namespace, rule with { Category = CategoryOf(rule) });
     }
 
@@ -40,6 +45,9 @@ internal sealed class TaskTerms
 
     /// <summary>In the order in which they are taken. It is the same for all tasks, so none wait for each other in a circle.</summary>
     public IReadOnlyList<Limit> Limits { get; }
+
+    /// <summary>Those of its limits that an operator has set. Unlike the others, they can change while the task waits.</summary>
+    public Limit[] Throttles { get; }
 
     /// <summary>Null for none.</summary>
     public BreakerName? Breaker { get; }

@@ -226,7 +226,9 @@ internal sealed class GarbageCollector(
         // Most are too young, and that shows without deriving their states.
         var retentionMs = (cells.Definition?.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds;
         if (ageMs <= retentionMs) return false;
-        if (cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
+        if (DerivedRun.Of(cells).Summary is not { Outcome: var outcome } || !outcome.IsTerminal()) return false;
+        retentionMs = (cells.Definition!.Retention ?? call.Settings.Forgetting.RetentionOf(outcome)).TotalMilliseconds;
+        if (ageMs <= retentionMs || cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         // It is the only record of a debt.
         if (run.Effects?.Debts.Failed > 0) return false;
         if (cells.IsHaltedByFork) return false;

@@ -19,6 +19,8 @@ internal sealed partial class FlowValues
         (variable.Name, scope.Cells.Definition!.Group?.Kind) switch
         {
             (Variables.Run, _) => RunOf(scope),
+            (Variables.Headers, _) when scope.Cells.Lineage is null =>
+                JsonDocumentReader.Read(scope.Cells.Headers.Span).Root ?? Values.Map(),
             (Variables.Results, _) => Results(scope.Cells),
             (Variables.Group, _) => CountsOf(scope.Cells),
             (Variables.Input, null or GroupKind.Run) => InputOf(scope.Cells),

@@ -6,6 +6,7 @@ using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
 
@@ -52,6 +53,9 @@ internal readonly record struct HistoryRow(
     public static HistoryRow Of(Cell tombstone, int pack) => new(
         new RunKind("", "", default, false), new ListPlace(tombstone.Timestamp, tombstone.Key.Workflow), pack,
         tombstone.Timestamp.PhysicalMs, GraceStartOf(tombstone).PhysicalMs, NoRetention, default);
+
+    public long RetentionMsUnder(ForgettingOptions settings) =>
+        RetentionMs == NoRetention ? (long)settings.RetentionOf(Kind.State).TotalMilliseconds : RetentionMs;
 
     public RowDetails ReadDetails()
     {

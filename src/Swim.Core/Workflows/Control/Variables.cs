@@ -16,6 +16,9 @@ internal static class Variables
 
     public const string Item = "ITEM", Index = "INDEX", Error = "ERROR", Results = "RESULTS", Group = "GROUP", Undo = "UNDO";
 
+    /// <summary>Clients use it in the keys of limits. By itself, it doesn't make <c>${{ }}</c> an expression.</summary>
+    public const string Headers = "HEADERS";
+
     public const string SecretMarker = "$SECRET[";
 
     public static ValueReference OfExpression(string text) => new(Formula + text, []);

@@ -43,6 +43,7 @@ internal static class ReferenceScan
         if (expression is not null && context.Scope.HasFlag(Scope.Undo)) CheckUndo(context, place, NamedFields.In(text, Variables.Undo));
         foreach (var (name, task) in expression?.Variables ?? [])
         {
+            if (!context.Options.IsStored && name == Variables.Headers) context.NeedOfMembers(LanguageLevel.OfJobControl);
             if (!context.Options.IsStored && context.Scope.WhyNot(name) is { } why) context.Invalid(place, why);
             else if (task is not null) found.Add(new TaskWait(task, place, IsReference: true, IsForState: name == Variables.State));
         }

@@ -38,6 +38,7 @@ internal static class Scopes
             : new($"${name} has a value only in 'aggregate' and 'fallback': use $OUTPUT[task]."),
         Variables.Undo => scope.HasFlag(Scope.Undo) ? null : new("$UNDO has a value only in 'compensate': move it there."),
         "SECRET" => "An expression cannot read a secret: write $SECRET[name] outside ${{ }}, in the arguments of a tool.",
+        Variables.Headers => null,
         _ when Everywhere.Contains(name) => null,
         _ => $"There is no variable ${DocumentPath.Shorten(name)}."
             + Wording.Near("$" + name, Everywhere.Concat(Scoped).Select(static known => "$" + known)),

@@ -51,6 +51,8 @@ internal sealed class NodeGauges
             description: "1 while a loop of the node stands still.");
         meter.CreateObservableGauge("swim_cluster_paused", () => OfParts(static parts => parts.State.IsClusterPaused ? 1 : 0),
             description: "1 from a restore until the cluster is resumed.");
+        meter.CreateObservableGauge("swim_paused_pools", () => OfParts(static parts => parts.State.PoolPauses.Count),
+            description: "Pools and handlers that are paused, or were resumed under a rate limit.");
         OfState(meter, "swim_offenders", static look => look.Offenders.Count, "Workflows and schedules set aside for stopping this node.");
         OfState(meter, "swim_cells", static look => look.Cells, "Cells stored here.");
         OfState(

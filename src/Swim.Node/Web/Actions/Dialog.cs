@@ -31,6 +31,7 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     public string Counted(int count) => Texts.Count(count, Action switch
     {
         { IsForSchedule: true } => "schedule",
+        { IsForPool: true } => Lines.Any(static line => line.Target.Id.Contains(':', StringComparison.Ordinal)) ? "handler" : "pool",
         { IsForEvent: true } => "answer",
         _ => Action == PageAction.RemoveMember ? "member" : "run",
     });

@@ -108,6 +108,18 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
             .TriggerScheduleAsync(new() { Namespace = visit.Namespace, Name = target.Id, RequestId = form.RequestId }).ResponseAsync)
     { IsForSchedule = true };
 
+    public static readonly PageAction PausePool = new(
+        "pause-pool", "Pause", nameof(WorkersService.PausePool), "Running jobs finish. All other jobs wait, including new ones.",
+        static (visit, target, form) => visit.Visitor.Workers
+            .PausePoolAsync(new() { Namespace = visit.Namespace, Name = target.Id, Reason = form["reason"] }).ResponseAsync)
+    { IsForPool = true };
+
+    public static readonly PageAction ResumePool = new(
+        "resume-pool", "Resume", nameof(WorkersService.ResumePool), "Waiting jobs start. A rate limit applies until you remove it.",
+        static (visit, target, form) => visit.Visitor.Workers
+            .ResumePoolAsync(new() { Namespace = visit.Namespace, Name = target.Id, Rate = form["rate"] }).ResponseAsync)
+    { IsForPool = true };
+
     public static readonly PageAction RemoveMember = new(
         "remove-member", "Remove", nameof(ClusterService.RemoveMember),
         "The other members take over its data. Work that is stored only on its disk is lost. This cannot be undone.",
@@ -132,13 +144,15 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     public bool IsForSchedule { get; private init; }
 
+    public bool IsForPool { get; private init; }
+
     public bool TakesReason { get; private init; }
 
     /// <summary>True where it ends or destroys something.</summary>
     public bool IsDrastic { get; private init; }
 
     public static PageAction? Find(string name) =>
-        ForRuns.Concat([Waive, Discard, PauseSchedule, ResumeSchedule, Trigger, RemoveMember])
+        ForRuns.Concat([Waive, Discard, PauseSchedule, ResumeSchedule, Trigger, PausePool, ResumePool, RemoveMember])
             .FirstOrDefault(action => action.Name == name);
 
     public static RetryWorkflowRequest RetryOf(Visit visit, Target target, PostedForm? form) => new()

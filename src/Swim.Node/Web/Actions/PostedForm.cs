@@ -36,9 +36,9 @@ internal sealed class PostedForm(IFormCollection fields)
         }
     }
 
-    // Only a run has parts. A colon in the name of a schedule or member belongs to that name.
+    // Only a run has parts. A colon in the name of a schedule, handler or member belongs to that name.
     private Target TargetOf(string text) =>
-        PageAction.Find(this["action"]) is { } action && (action.IsForSchedule || action == PageAction.RemoveMember)
+        PageAction.Find(this["action"]) is { } action && (action.IsForSchedule || action.IsForPool || action == PageAction.RemoveMember)
             ? new Target(text)
             : Target.Read(text);
 }

@@ -26,6 +26,7 @@ internal static class Questions
             return new(action, []) { Notes = ["You don't have permission to do this."], Status = StatusCodes.Status403Forbidden };
         var on = visit.Address["on"];
         if (action == PageAction.RemoveMember) return ForMember(visit, on);
+        if (action.IsForPool) return new Dialog(action, [new DialogLine(new Target(on), on, null, $"in namespace {visit.Namespace}")]);
         var asking = (screen, action.IsForSchedule) switch
         {
             (SchedulesScreen, true) => ForScheduleAsync(visit, action, on),

@@ -1,3 +1,5 @@
+using Swim.Client.Syntax;
+using Swim.Core.Workflows;
 using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
@@ -26,6 +28,11 @@ internal sealed record WorkersScreen(
 internal sealed record PoolLine(string Name, IReadOnlyList<WorkerGroup> Groups, IReadOnlyList<ToolBacklog> Tools)
 {
     public long Unserved => Tools.Sum(static tool => tool.Unserved);
+
+    public bool CanPause => WorkerTool.IsPool(Name);
+
+    public IReadOnlyList<string> Handlers =>
+        [.. Groups.SelectMany(static group => group.Tasks).Distinct().Order(StringComparer.Ordinal).Select(task => $"{Name}:{task}")];
 
     public Look Look =>
         Unserved > 0 ? Look.Of(RunConcern.Unserved)

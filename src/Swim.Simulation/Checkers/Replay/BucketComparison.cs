@@ -9,16 +9,16 @@ namespace Swim.Simulation.Checkers.Replay;
 internal static class BucketComparison
 {
     /// <summary>Describes the first difference, or returns null.</summary>
-    public static string? FindDifference(Bucket held, Bucket replayed, PackCopies copies)
+    public static string? FindDifference(Bucket held, Bucket replayed, PackCopies copies, Predicate<Cell>? mayReturn = null)
     {
         if (held.Forgotten.Floor != replayed.Forgotten.Floor)
             return $"the low-water mark is {held.Forgotten.Floor} in memory and {replayed.Forgotten.Floor} after replay";
         if (!held.Context.SameAs(replayed.Context))
             return $"the context is {Describe(held.Context)} in memory and {Describe(replayed.Context)} after replay";
-        return CompareCells(held, replayed, copies) ?? CompareQuarantined(held, replayed);
+        return CompareCells(held, replayed, copies, mayReturn) ?? CompareQuarantined(held, replayed);
     }
 
-    private static string? CompareCells(Bucket held, Bucket replayed, PackCopies copies)
+    private static string? CompareCells(Bucket held, Bucket replayed, PackCopies copies, Predicate<Cell>? mayReturn)
     {
         if (held.Digest == replayed.Digest && PacksOf(held).SequenceEqual(PacksOf(replayed))
             && TombstonesOf(held).SequenceEqual(TombstonesOf(replayed))) return null;
@@ -31,7 +31,8 @@ internal static class BucketComparison
             if (!cell.SameAs(other)) return $"replay returns another value for the cell {key}";
         }
 
-        return actual.Count == 0 ? null : $"replay returns the cell {actual.Keys.Min()}, which is not in memory";
+        var extra = actual.Values.Where(cell => mayReturn?.Invoke(cell) != true).MinBy(static cell => cell.Key);
+        return extra is null ? null : $"replay returns the cell {extra.Key}, which is not in memory";
     }
 
     // Replay may quarantine more: a record can be replayed over a checkpoint that already has a later use of the same ID.

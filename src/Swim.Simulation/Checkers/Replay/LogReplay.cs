@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
@@ -28,7 +29,9 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
         for (var number = 0; number < Buckets.CountOfAll; number++)
         {
             var (held, replayed) = (memory.FindInMemory(number) ?? empty, _store.Find(number) ?? empty);
-            if (held == replayed || BucketComparison.FindDifference(held, replayed, node.Copies) is not { } difference) continue;
+            if (held == replayed) continue;
+            var difference = BucketComparison.FindDifference(held, replayed, node.Copies, cell => HasExpiredUnread(held, cell));
+            if (difference is null) continue;
             if (!IsDamaged(number)) return $"in bucket {number}, {difference}";
             cluster.Excuses.Use(Excuse.DiskDamaged, (node.Index, number));
         }
@@ -58,6 +61,12 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
         using var log = CellLog.Open(disk, options, receiver, out _);
         return log.Position;
     }
+
+    // A node drops an expired pack that it can't read without logging its cells. If the log still has them, they expire again.
+    private bool HasExpiredUnread(Bucket held, Cell cell) => cell.Timestamp < held.Forgotten.Floor
+        && node.Copies.Files.Any(file => node.DamagedHistory.Contains(HistoryFile.NameOf(file.Key))
+            && file.Value.Exists(pack => pack.Any(cell.SameAs)))
+        && cluster.Excuses.Use(Excuse.DiskDamaged, (node.Index, held.Number));
 
     // A bucket is exempt only while its recovery depends on a file that a fault has damaged, so until a checkpoint replaces that file.
     private bool IsDamaged(int bucket) =>

@@ -1,0 +1,88 @@
+using System.CommandLine;
+using System.Globalization;
+using Swim.Cli.Output;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim pool</c>: pauses and resumes pools and handlers.</summary>
+internal sealed class PoolCommand(CommandRunner runner)
+{
+    private readonly Argument<string> _name = new("NAME") { Description = "A pool such as mail, or a handler such as mail:send." };
+    private readonly Option<string> _namespace = NamespaceOption.Create();
+
+    public Command Create() => new("pool", "Pauses and resumes pools and handlers.") { Pause(), Resume(), List() };
+
+    private static int Report(CommandRun run, PoolChangeResponse response, string name, string state)
+    {
+        run.Print(response, (writer, change) =>
+        {
+            writer.WriteLine(Printable.Line($"{name} {(change.Changed ? "is now" : "was already")} {state}."));
+            foreach (var warning in change.Warnings) writer.WriteLine(Printable.Line($"warning: {warning}"));
+        });
+        return ExitCode.Ok;
+    }
+
+    private static void Write(TextWriter writer, ListPausedPoolsResponse list)
+    {
+        var table = new TextTable("NAME", "STATE", "SINCE", "BY", "REASON");
+        foreach (var pool in list.Pools)
+        {
+            var since = DateTimeOffset.FromUnixTimeMilliseconds(pool.ChangedUnixMs).ToString("u", CultureInfo.InvariantCulture);
+            table.Add(pool.Name, pool.Paused ? "paused" : $"limited to {pool.Rate}", since, pool.ChangedBy, pool.Reason);
+        }
+
+        if (list.Pools.Count == 0) writer.WriteLine("No pool or handler is paused or throttled.");
+        else table.WriteTo(writer);
+    }
+
+    private Command Pause()
+    {
+        var reason = new Option<string?>("--reason") { Description = "A note that the dashboard shows.", HelpName = "TEXT" };
+        var command = new Command("pause", "Pauses a pool or handler. Running jobs finish, and others wait.") { _name, reason, _namespace };
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            var request = new PausePoolRequest
+            {
+                Namespace = parsed.GetValue(_namespace),
+                Name = parsed.GetRequiredValue(_name),
+                Reason = parsed.GetValue(reason) ?? "",
+            };
+            return Report(run, await run.AskAsync(run.Client.PausePoolAsync(request, limit)).ConfigureAwait(false), request.Name, "paused");
+        }, cancel));
+        return command;
+    }
+
+    private Command Resume()
+    {
+        var rate = new Option<string?>("--rate") { Description = "Rate limit, such as 100/min. Default: none.", HelpName = "N/TIME" };
+        var command = new Command("resume", "Resumes a pool or handler, or changes its rate limit.") { _name, rate, _namespace };
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            // An unset shell variable must not release a backlog at full speed.
+            if (parsed.GetValue(rate)?.Trim() is "")
+                throw new BadInputException("--rate is empty. Write a rate such as 100/min, or omit it.");
+            var request = new ResumePoolRequest
+            {
+                Namespace = parsed.GetValue(_namespace),
+                Name = parsed.GetRequiredValue(_name),
+                Rate = parsed.GetValue(rate) ?? "",
+            };
+            var response = await run.AskAsync(run.Client.ResumePoolAsync(request, limit)).ConfigureAwait(false);
+            return Report(run, response, request.Name, request.Rate.Length == 0 ? "running" : $"limited to {request.Rate}");
+        }, cancel));
+        return command;
+    }
+
+    private Command List()
+    {
+        var command = new Command("list", "Lists the pools and handlers that are paused or throttled.") { _namespace };
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            var request = new ListPausedPoolsRequest { Namespace = parsed.GetValue(_namespace) };
+            run.Print(await run.AskAsync(run.Client.ListPausedPoolsAsync(request, limit)).ConfigureAwait(false), Write);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+}

@@ -1,0 +1,97 @@
+using System.Reflection;
+using System.Text.Json;
+using Swim.Client.Flows.Compiling;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>The key of a handler's limit or fairness rule. Jobs, recurring jobs and steps with equal values get the same key.</summary>
+/// <param name="Name">What the key begins with.</param>
+/// <param name="Input">The index of the input that completes the key, or null.</param>
+/// <param name="Member">The member of that input, as JSON names it; null for the whole input.</param>
+/// <param name="Header">The header that completes the key, or null.</param>
+internal sealed record HandlerKey(string Name, int? Input = null, string? Member = null, string? Header = null)
+{
+    private const string HeaderPrefix = "header:";
+
+    // This bounds a key as the document spells it. A node takes a value of any length.
+    private const int KeyLengthMax = 256;
+
+    /// <summary>Returns the header that a setting such as <c>ConcurrencyBy</c> names, or null.</summary>
+    public static string? HeaderIn(string? by) =>
+        by?.StartsWith(HeaderPrefix, StringComparison.OrdinalIgnoreCase) == true ? by[HeaderPrefix.Length..].Trim() : null;
+
+    /// <summary>Returns null if <paramref name="by"/> names nothing that the handler has.</summary>
+    public static HandlerKey? Find(string name, string? by, int? input, HandlerInputs inputs, JsonSerializerOptions json)
+    {
+        if (by is null || input is not null) return new(name, input);
+        if (HeaderIn(by) is [_, ..] header) return new(name, Header: header);
+        var members = MembersOf(inputs, json);
+        // The parameter of a record's constructor may differ from its property in case.
+        var member = members.GetValueOrDefault(by)
+            ?? members.FirstOrDefault(one => one.Key.Equals(by, StringComparison.OrdinalIgnoreCase)).Value;
+        return member is null ? null : new(name, 0, member);
+    }
+
+    public static IEnumerable<string> ChoicesFor(HandlerInputs inputs, JsonSerializerOptions json) =>
+        inputs.All.Select(static one => one.Name!).Concat(MembersOf(inputs, json).Keys);
+
+    /// <exception cref="ArgumentException">The key is too long for a document.</exception>
+    public string Write(InputValue valueOf)
+    {
+        var key = this switch
+        {
+            { Input: { } input } => $"{Name}{Subjects.Separator}{TextOf(Pick(valueOf(input, isWhole: Member is null)))}",
+            // Without $RUN, the braces would be plain text.
+            { Header: { } header } =>
+                Name + Subjects.Separator + Spelling.Embed($"true ? default($HEADERS[{Spelling.Quote(header)}], null) : $RUN"),
+            _ => Name,
+        };
+        return key.Length <= KeyLengthMax ? key : throw new ArgumentException(
+            $"The limit key of {Name} takes {key.Length} characters in the document, and {KeyLengthMax} are allowed. Pass the value of "
+            + "ConcurrencyBy, RateBy or FairnessBy in the input of the flow instead of writing it into the step, or shorten the names.");
+    }
+
+    // Maps the names in C# to those in JSON.
+    private static Dictionary<string, string> MembersOf(HandlerInputs inputs, JsonSerializerOptions json)
+    {
+        var members = new Dictionary<string, string>(StringComparer.Ordinal);
+        if (inputs.RecordFor(json) is not { } record) return members;
+        foreach (var property in json.GetTypeInfo(Nullable.GetUnderlyingType(record) ?? record).Properties)
+        {
+            if (property is { Get: not null, IsExtensionData: false, AttributeProvider: MemberInfo member })
+                members[member.Name] = property.Name;
+        }
+
+        return members;
+    }
+
+    // Other constants than texts go through an expression, so that a node spells them as it spells the values of an input.
+    private static string TextOf(Wire value) => value switch
+    {
+        Wire.Constant { Value: null } => "null",
+        Wire.Computed => value.Write()!.GetValue<string>(),
+        Wire.Constant { Value: var text } when text.GetValueKind() == JsonValueKind.String => value.Write()!.GetValue<string>(),
+        _ => Spelling.Embed($"true ? {ExpressionOf(value)} : $RUN"),
+    };
+
+    private static string ExpressionOf(Wire value) => value switch
+    {
+        Wire.Computed computed => $"({computed.Text()})",
+        Wire.Items list => $"[{string.Join(',', list.InOrder.Select(ExpressionOf))}]",
+        Wire.Members map =>
+            "{" + string.Join(',', map.ByName.Select(static one => $"{Spelling.Quote(one.Key)}:{ExpressionOf(one.Value)}")) + " }",
+        _ => $"json({Spelling.Quote(((Wire.Constant)value).Value?.ToJsonString() ?? "null")})",
+    };
+
+    // A member that is absent counts as null, and so does a member of a record that is null.
+    private Wire Pick(Wire input) => input switch
+    {
+        _ when Member is null => input,
+        Wire.Computed whole => new Wire.Computed(() => $"default(default({whole.Text()}, {{}})[{Spelling.Quote(Member)}], null)"),
+        Wire.Members known when known.ByName.TryGetValue(Member, out var value) => value,
+        _ => new Wire.Constant(null),
+    };
+}
+
+/// <summary>Returns the value of a handler's input, of which the caller needs either the whole or one member.</summary>
+internal delegate Wire InputValue(int index, bool isWhole);

@@ -1,0 +1,20 @@
+using Swim.Client.Jobs;
+using Swim.V1;
+
+namespace Swim.Client;
+
+/// <content>Contains the calls that pause and resume pools. Applications make them through <see cref="ISwimJobs"/>.</content>
+public sealed partial class SwimClient
+{
+    internal Task<PoolChangeResponse> PausePoolAsync(PausePoolRequest request, CancellationToken cancel) => RequirePausingAsync(
+        _caller.CallAsync((to, call) => new Workers.WorkersClient(to).PausePoolAsync(request, call), TimeSpan.Zero, cancel));
+
+    internal Task<PoolChangeResponse> ResumePoolAsync(ResumePoolRequest request, CancellationToken cancel) => RequirePausingAsync(
+        _caller.CallAsync((to, call) => new Workers.WorkersClient(to).ResumePoolAsync(request, call), TimeSpan.Zero, cancel));
+
+    internal Task<ListPausedPoolsResponse> ListPausedPoolsAsync(ListPausedPoolsRequest request, CancellationToken cancel) =>
+        RequirePausingAsync(
+            _caller.CallAsync((to, call) => new Workers.WorkersClient(to).ListPausedPoolsAsync(request, call), TimeSpan.Zero, cancel));
+
+    private static Task<T> RequirePausingAsync<T>(Task<T> call) => OlderNodes.AwaitAsync(call, "how to pause a pool", "0.6");
+}

@@ -1,0 +1,52 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Cells;
+
+/// <summary>An immutable view of the pools and handlers that are paused or throttled. Design: docs/internals/jobs.md.</summary>
+internal sealed class PoolPauses
+{
+    /// <summary>Active pauses accompany every page of a repair, so there must be few.</summary>
+    public const int ActiveMax = 100;
+
+    /// <summary>A resumed name keeps its cell, so that an outdated replica can't pause it again.</summary>
+    public const int StoredMax = 10_000;
+
+    private readonly Dictionary<(string Namespace, string Name), (PoolPause Pause, Limit? Throttle)> _byName = [];
+
+    public PoolPauses(IReadOnlyCollection<Cell> stored)
+    {
+        StoredCount = stored.Count;
+        Cells = [.. stored.Where(static cell => Read(cell).IsActive)];
+        Active = [.. Cells.Select(Read)];
+        foreach (var pause in Active) _byName[(pause.Namespace, pause.Name)] = (pause, Limit.OfRate($"resumed {pause.Name}", pause.Rate));
+    }
+
+    public int StoredCount { get; }
+
+    /// <summary>The cells of the active pauses, in the order of their keys.</summary>
+    public IReadOnlyList<Cell> Cells { get; }
+
+    public IReadOnlyList<PoolPause> Active { get; }
+
+    public static CellKey KeyOf(PoolPause pause) =>
+        new(SystemCells.Id, CellKind.PoolPaused, new Subkey(StableHash.Of(pause.Namespace), StableHash.Of(pause.Name)));
+
+    /// <summary>Returns the pause that keeps the task from starting, or null.</summary>
+    public PoolPause? PauseOf(WorkflowCells cells, TaskDefinition task) =>
+        _byName.Count == 0 ? null : Matching(cells, task).FirstOrDefault(static match => match.Pause.IsPaused).Pause;
+
+    /// <summary>Returns the rate limits under which the task's pool and handler were resumed.</summary>
+    public Limit[] ThrottlesOf(WorkflowCells cells, TaskDefinition task) =>
+        _byName.Count == 0 ? [] : [.. Matching(cells, task).Select(static match => match.Throttle).OfType<Limit>()];
+
+    private static PoolPause Read(Cell cell) => CellPayloads.Read(cell, PoolPause.Form.Read);
+
+    private IEnumerable<(PoolPause Pause, Limit? Throttle)> Matching(WorkflowCells cells, TaskDefinition task)
+    {
+        if (!task.Need.IsForWorker) yield break;
+        if (_byName.TryGetValue((cells.Submission!.Namespace, task.Need.Pool), out var ofPool)) yield return ofPool;
+        if (_byName.TryGetValue((cells.Submission.Namespace, task.Tool), out var ofHandler)) yield return ofHandler;
+    }
+}

@@ -1,0 +1,90 @@
+using Grpc.Core;
+using Swim.Client.Syntax;
+using Swim.Core.Contract;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Node.Calls;
+using Swim.Node.Security;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Serves the calls that pause, resume and list pools and handlers.</summary>
+internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
+{
+    private readonly CoreCalls _core = new(node);
+
+    private bool HasOlderMember => node.ClusterLevel < LanguageLevel.OfJobControl
+        && node.Members.Any(static member => member.IsLive && member.Meta.Level < LanguageLevel.OfJobControl);
+
+    public Task<V1.PoolChangeResponse> PauseAsync(V1.PausePoolRequest request)
+    {
+        var change = ChangeOf(request.Namespace, request.Name);
+        RequestText.Check("reason", request.Reason);
+        return StoreAsync(change with { IsPaused = true, Reason = request.Reason });
+    }
+
+    public Task<V1.PoolChangeResponse> ResumeAsync(V1.ResumePoolRequest request) =>
+        StoreAsync(ChangeOf(request.Namespace, request.Name) with { Rate = RateOf(request.Rate.Trim()) });
+
+    public async Task<V1.ListPausedPoolsResponse> ListAsync(V1.ListPausedPoolsRequest request)
+    {
+        var @namespace = RequestText.NamespaceOf(request.Namespace, context);
+        var pauses = node is NodeParts parts && (request.Local || HasOlderMember)
+            ? parts.State.PoolPauses.Where(pause => pause.Namespace == @namespace)
+            : (await _core.AskAsync<PoolPausesShown>(new PoolPausesCommand(@namespace), context).ConfigureAwait(false)).Active;
+        return new() { Pools = { pauses.OrderBy(static pause => pause.Name, StringComparer.Ordinal).Select(ToProto) } };
+    }
+
+    private static string RateOf(string text) => text.Length == 0 ? "" : Limit.OfRate("", text.ToLowerInvariant())?.Rate
+        ?? throw ApiErrors.Invalid($"'{DocumentPath.Shorten(text)}' is not a rate limit. Write 1 to {Limit.CountMax} attempts, without "
+            + "separators, per period of whole seconds up to a day, such as 100/min or 5/10s.");
+
+    private static V1.PausedPool ToProto(PoolPause pause) => new()
+    {
+        Name = pause.Name,
+        Paused = pause.IsPaused,
+        Rate = pause.Rate,
+        Reason = pause.Reason,
+        ChangedBy = pause.By,
+        ChangedUnixMs = pause.SinceUnixMs,
+    };
+
+    private static bool IsIn(string handler, string pool) => handler.StartsWith($"{pool}:", StringComparison.Ordinal);
+
+    private PoolPause ChangeOf(string @namespace, string name)
+    {
+        var change = new PoolPause(RequestText.NamespaceOf(@namespace, context), name.Trim(), IsPaused: false, SinceUnixMs: node.NowMs);
+        if (!WorkerTool.IsPool(change.Name) && !WorkerTool.Is(change.Name))
+        {
+            throw ApiErrors.Invalid($"'{DocumentPath.Shorten(name)}' is not the name of a pool or handler, such as 'mail' or 'mail:send'. "
+                + $"Each part has {WorkerTool.NameRule}. Built-in tools can't be paused.");
+        }
+
+        return change with { By = ApiCall.Of(context)?.ActOn(change.Name).Name ?? "" };
+    }
+
+    private async Task<V1.PoolChangeResponse> StoreAsync(PoolPause change)
+    {
+        var before = await _core.AskAsync<PoolPausesShown>(new PoolPausesCommand(change.Namespace, change), context).ConfigureAwait(false);
+        var old = before.Active.FirstOrDefault(pause => pause.Name == change.Name);
+        return new V1.PoolChangeResponse
+        {
+            Changed = (old?.IsPaused ?? false, old?.Rate ?? "") != (change.IsPaused, change.Rate),
+            Warnings = { WarningsOf(change, before, wasActive: old is not null) },
+        };
+    }
+
+    // An unknown name is not an error, because a pool's workers may all be down during an incident.
+    private IEnumerable<string> WarningsOf(PoolPause change, PoolPausesShown before, bool wasActive)
+    {
+        var served = node.Pools.GroupsOn(static _ => true).SelectMany(static group => group.Tools.Append(group.Pool)).ToHashSet();
+        if ((change.IsActive || !wasActive) && !served.Contains(change.Name))
+            yield return $"No connected worker serves '{change.Name}'. Names are case-sensitive.{NearestName.Suggest(change.Name, served)}";
+        if (before.Acked < AckLevel.K) yield return "Only one node has stored the change. The others apply it when they are reachable.";
+        if (change.IsPaused) yield break;
+        foreach (var other in before.Active.Where(pause => IsIn(pause.Name, change.Name) || IsIn(change.Name, pause.Name)))
+            yield return $"'{other.Name}' is still {(other.IsPaused ? "paused" : $"limited to {other.Rate}")}. Resume it separately.";
+    }
+}
