@@ -64,7 +64,7 @@ internal sealed class WorkflowLister(
         if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) return null;
         if (list.Key.Length > 0 && !list.AdmitsKey(place.Id, run.Cells.PeekSubmission()!.Key)) return null;
         var activity = ActivityOf(run.Cells, summary);
-        if (!list.Admits(activity.Activity)) return null;
+        if (!list.Admits(activity.Activity) || !list.Due.Admits(activity.DueMs)) return null;
         var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0) with
         {
             Brief = RunBriefs.Of(run.Cells, activity, list.WithDetails),
@@ -78,6 +78,7 @@ internal sealed class WorkflowLister(
 
     private bool Matches(ListCommand list, ListPlace place, WorkflowCells cells, RunSummary run) =>
         list.Admits(new RunKind(run.Namespace, run.Name, StateOf(cells, run), cells.Lineage is not null)) && list.Admits(place)
+        && (!list.Finished.IsSet || (list.Finished.Admits(run.FinishedMs) && StateOf(cells, run).IsTerminal()))
         && (list.MergedSinceUnixMs < 0 || cells.Merges is { } merges && merges.LatestUnixMs >= list.MergedSinceUnixMs)
         && (list.Search is not { } search || (search.Admits(run.Facts) && (search.Error.Length == 0 || HasError(search, cells, run))));
 

@@ -55,7 +55,7 @@ internal static class LateCells
         var savedSchedule = cells.Find(static cell => ScheduleVersions.IsVersion(cell) && !ScheduleVersions.IsDeletion(cell));
         if (definition is null || (savedSchedule ?? definition).Timestamp.PhysicalMs < sinceMs || isChild) return events;
         return ScheduleClock.Has(definition.Key.Workflow)
-            ? cells.Where(static cell => cell.Key.Kind is not (CellKind.ScheduleProgress or CellKind.TriggeredRun))
+            ? cells.Where(static cell => cell.Key.Kind is not (CellKind.ScheduleProgress or CellKind.TriggeredRun or CellKind.LastRun))
             : SubmissionOf(cells, definition).Concat(events);
     }
 

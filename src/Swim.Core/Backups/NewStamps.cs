@@ -43,6 +43,7 @@ internal sealed class NewStamps(HlcTimestamp now, List<ulong> ahead)
             CellKind.Displaced => DisplacedOf(RunPayloads.Displaced(cell)),
             CellKind.Schedule => ScheduleOf(CellPayloads.Read(cell, StoredSchedule.Read)),
             CellKind.ScheduleProgress => ProgressOf(CellPayloads.Read(cell, ScheduleProgress.Read)),
+            CellKind.LastRun => LastRunOf(CellPayloads.Read(cell, LastRun.Read)),
             _ => null,
         };
         return new Cell(cell.Key with { Subkey = key }, stamp, cell.Node, cell.Dot, payload ?? cell.PayloadBytes);
@@ -106,6 +107,8 @@ internal sealed class NewStamps(HlcTimestamp now, List<ulong> ahead)
 
     private byte[]? ScheduleOf(StoredSchedule? old) =>
         old?.SinceMs > NowMs ? CellPayloads.Write((old with { SinceMs = NowMs }).Write) : null;
+
+    private byte[] LastRunOf(LastRun old) => CellPayloads.Write((old with { UnixMs = Math.Min(old.UnixMs, NowMs) }).Write);
 
     private byte[] ProgressOf(ScheduleProgress old) =>
         CellPayloads.Write((old with { TickMs = Math.Min(old.TickMs, NowMs), Backfill = Of(old.Backfill) }).Write);

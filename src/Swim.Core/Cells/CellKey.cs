@@ -104,6 +104,9 @@ public enum CellKind : byte
     /// <summary>Max register, of a workflow method's run: the last entry that a planner has found firm. Subkey (term, writer).</summary>
     FirmEntry = 0x22,
 
+    /// <summary>Register, of a schedule: its newest run, including manual runs.</summary>
+    LastRun = 0x24,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

@@ -1,5 +1,6 @@
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
@@ -71,8 +72,14 @@ public sealed record ListCommand(
     /// <summary>Only workflows with this idempotency key. An empty text admits all.</summary>
     internal string Key { get; init; } = "";
 
+    internal TimeFilter Finished { get; init; }
+
+    /// <summary>Applies to <see cref="RunBrief.DueUnixMs"/>, which only open workflows have.</summary>
+    internal TimeFilter Due { get; init; }
+
     internal override int OwnerLevel => this switch
     {
+        { Finished.IsSet: true } or { Due.IsSet: true } => LanguageLevel.OfJobControl,
         { Activities: not 0 } or { Key.Length: > 0 } => RunBrief.Level,
         { Focus: not null } => RunDetails.Level,
         { Search: not null } => TaskFlow.Level,

@@ -40,23 +40,29 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     /// <summary>What is saved: the headers and the failure handler of its runs, or null.</summary>
     internal JobTerms? Terms { get; init; }
 
+    /// <summary>The dialect that the schedule must still have when its cron expression is changed. Null allows any dialect.</summary>
+    internal string? ExpectedDialect { get; init; }
+
     internal override bool IsRead => Action == ScheduleAction.Get;
 
-    internal override int OwnerLevel => ScheduleSyntax.Split(Timing.Cron).Dialect.Length > 0 ? LanguageLevel.OfJobControl
-        : SavesNewSyntax ? LanguageLevel.OfManualSchedules
-        : Terms is not null ? JobTerms.Level
-        : CountsForOverlap ? CountingLevel
-        : TaskFlow.Level;
+    internal override int OwnerLevel => Action == ScheduleAction.SetCron ? LanguageLevel.OfJobControl : StoredLevel;
 
-    internal override int ClusterLevel => CountsForOverlap || Action is ScheduleAction.Create or ScheduleAction.Replace ? OwnerLevel : 0;
+    internal override int ClusterLevel => CountsForOverlap || Saves ? StoredLevel : 0;
 
     internal override int Bucket => Buckets.BucketOf(Id.Place);
 
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, Id);
 
+    private bool Saves => Action is ScheduleAction.Create or ScheduleAction.Replace or ScheduleAction.SetCron;
+
+    private int StoredLevel => ScheduleSyntax.Split(Timing.Cron).Dialect.Length > 0 ? LanguageLevel.OfJobControl
+        : SavesNewSyntax ? LanguageLevel.OfManualSchedules
+        : Terms is not null ? JobTerms.Level
+        : CountsForOverlap ? CountingLevel
+        : TaskFlow.Level;
+
     // An older node would refuse every call for such a name, and would take the missing ticks for an unknown time zone.
-    private bool SavesNewSyntax => Action is ScheduleAction.Create or ScheduleAction.Replace
-        && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
+    private bool SavesNewSyntax => Saves && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
 
     internal static WireForm<ScheduleCommand> Form => CommandForm.Of<ScheduleCommand>(
         7,
@@ -70,7 +76,7 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
             command.Range.Write(ref to);
             to.Write(command.RequestId);
         },
-        static (ref from, space, _) => new(space, from.ReadText(1_024), from.ReadOneOf(ScheduleAction.Get, ScheduleAction.Backfill))
+        static (ref from, space, _) => new(space, from.ReadText(1_024), from.ReadOneOf(ScheduleAction.Get, ScheduleAction.SetCron))
         {
             Timing = ScheduleTiming.Read(ref from),
             Definition = from.ReadBinary(DocumentBytesMax),
@@ -88,7 +94,12 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
             JobTerms.Level,
             static command => command.Terms is not null,
             static (ref to, command) => to.WriteOptional(command.Terms, JobTerms.Write),
-            static (ref from, command) => command with { Terms = from.ReadOptional(JobTerms.Read) });
+            static (ref from, command) => command with { Terms = from.ReadOptional(JobTerms.Read) })
+        .Then(
+            0,
+            static command => command.ExpectedDialect is not null,
+            static (ref to, command) => to.Write(command.ExpectedDialect),
+            static (ref from, command) => command with { ExpectedDialect = from.TryReadNil() ? null : from.ReadText(1_024) });
 }
 
 /// <summary>What a <see cref="ScheduleCommand"/> does.</summary>
@@ -117,6 +128,9 @@ public enum ScheduleAction : byte
 
     /// <summary>Runs past ticks, in place of an earlier backfill.</summary>
     Backfill,
+
+    /// <summary>Changes only the cron expression.</summary>
+    SetCron,
 }
 
 /// <summary>A schedule, null once it is deleted, and how durable that is.</summary>
@@ -144,7 +158,10 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 public sealed record ListSchedulesCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets)
     : PageCommand(Namespace, After, Limit, Buckets)
 {
-    internal override int OwnerLevel => TaskFlow.Level;
+    /// <summary>Only schedules whose name contains this string, ignoring case.</summary>
+    internal string NamePart { get; init; } = "";
+
+    internal override int OwnerLevel => NamePart.Length > 0 ? LanguageLevel.OfJobControl : TaskFlow.Level;
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new SchedulesListed([.. entries.OfType<ListedSchedule>()], hasMore, missing);

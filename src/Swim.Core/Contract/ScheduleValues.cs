@@ -111,6 +111,9 @@ public sealed record ScheduleView(
     /// <summary>Of its runs, each as <c>name=value</c>. Owners before level 3 tell none.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
+    /// <summary>The default value if there is no run, or if the owner is older than level 5.</summary>
+    internal LastRun LastRun { get; init; }
+
     internal static WireForm<ScheduleView> Form { get; } = new WireForm<ScheduleView>(
         8,
         static (ref to, view) =>
@@ -131,5 +134,10 @@ public sealed record ScheduleView(
             LanguageLevel.SkipsFields,
             static view => view.Labels.Count > 0,
             static (ref to, view) => to.WriteTexts(view.Labels),
-            static (ref from, view) => view with { Labels = from.ReadTexts() });
+            static (ref from, view) => view with { Labels = from.ReadTexts() })
+        .Then(
+            LanguageLevel.OfJobControl,
+            static view => view.LastRun != default,
+            static (ref to, view) => view.LastRun.Write(ref to),
+            static (ref from, view) => view with { LastRun = LastRun.Read(ref from) });
 }

@@ -2,6 +2,7 @@ using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -25,7 +26,7 @@ internal sealed class Firing(
     private readonly HlcTimestamp? _noted = NotedAt(schedule.Cells);
     private readonly Queue<WorkflowId> _earlier = [];
     private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
-    private long _version = schedule.Cells.Version;
+    private Dot[] _version = VersionOf(schedule.Cells);
     private WorkflowId _last = schedule.Progress.Run;
     private WorkflowId? _cancelled;
     private HashSet<WorkflowId>? _holders;
@@ -38,7 +39,7 @@ internal sealed class Firing(
 
     // Somebody may have paused or replaced it meanwhile.
     private bool IsCurrent =>
-        MayWrite() && store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
+        MayWrite() && store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && VersionOf(cells).SequenceEqual(_version);
 
     public void Begin()
     {
@@ -56,6 +57,10 @@ internal sealed class Firing(
 
         LookAtNext();
     }
+
+    // Every trigger writes the last run. If that counted as a change, frequent triggers could restart the occurrence indefinitely.
+    private static Dot[] VersionOf(WorkflowCells cells) =>
+        [.. cells.All.Where(static cell => cell.Key.Kind != CellKind.LastRun).Select(static cell => cell.Dot)];
 
     private static HlcTimestamp? NotedAt(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
 
@@ -101,7 +106,7 @@ internal sealed class Firing(
     {
         var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeOnItsWay(call, schedule.Cells, run);
         TriggeredRuns.Remove(writes, schedule.Cells, one => reply is Shown ? one.Place == run.Place : isGone && one == run);
-        _version = schedule.Cells.Version;
+        _version = VersionOf(schedule.Cells);
         LookAtNext();
     }
 
@@ -178,5 +183,11 @@ internal sealed class Firing(
         done(null);
     }
 
-    private void Write(ScheduleProgress progress) => ProgressCells.Write(call, writes, schedule.Cells, progress, due.IsBackfill);
+    private void Write(ScheduleProgress progress)
+    {
+        // The progress cell is about to lose the time of its run.
+        if (progress.Run == schedule.Progress.Run)
+            LastRunCell.Write(writes, schedule.Cells, LastRunCell.Read(schedule.Cells, progress.Run));
+        ProgressCells.Write(call, writes, schedule.Cells, progress, due.IsBackfill);
+    }
 }

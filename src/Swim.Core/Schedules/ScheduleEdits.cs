@@ -24,6 +24,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         if (_old is null)
             return command.Action == ScheduleAction.Delete && store.Find(command.Id)?.Submission is not null ? null : Unknown();
         if (WhyNotAllowed(_old.Stored) is { } refusal) return refusal;
+        if (command.Action == ScheduleAction.SetCron) return SetCron(_old.Cells, _old.Stored);
         if (command.Action is ScheduleAction.Pause or ScheduleAction.Resume) SetPause(command.Action == ScheduleAction.Pause);
         if (command.Action == ScheduleAction.Backfill) Write(CellKind.Backfill, CellPayloads.Write(command.Range.Write));
         if (command.Action == ScheduleAction.Delete) Delete();
@@ -36,7 +37,8 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
 
     // These start the programs of whoever saved it.
     private Refused? WhyNotAllowed(StoredSchedule stored) =>
-        command is { By: { } by, Action: ScheduleAction.Trigger or ScheduleAction.Backfill or ScheduleAction.Resume }
+        command.By is { } by
+        && command.Action is ScheduleAction.Trigger or ScheduleAction.Backfill or ScheduleAction.Resume or ScheduleAction.SetCron
             ? Operations.WhyNotAllowed(by, stored, store, command.Id)
             : null;
 
@@ -58,6 +60,26 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         var by = command.By ?? StoredSchedule.Nobody;
         var stored =
             new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, by) { Terms = command.Terms };
+        writes.Write(stamp, KeyOf(CellKind.Schedule), CellPayloads.Write(stored.Write));
+        return null;
+    }
+
+    private Refused? SetCron(WorkflowCells cells, StoredSchedule old)
+    {
+        if (NeededLevel.WhyNot(call, command.OwnerLevel) is { } tooOld) return tooOld;
+        if (command.ExpectedDialect is { } dialect && dialect != ScheduleSyntax.Split(old.Timing.Cron).Dialect)
+            return new Refused(
+                RefusalReason.FailedPrecondition, "SCHEDULE_CHANGED",
+                $"Another call has just changed the cron dialect of schedule '{command.Name}'. Check your expression, and try again.");
+        if (cells.BytesOf(old.Definition) is not { } document || cells.BytesOf(old.Input) is not { } input) return OwnerRefusals.NotYet;
+        var stamp = writes.Tick();
+        var stored = old with
+        {
+            Timing = old.Timing with { Cron = command.Timing.Cron },
+            SinceMs = old.Timing.Cron == command.Timing.Cron ? old.SinceMs : call.Now.WallMs,
+            Definition = WriteChunks(stamp, document),
+            Input = WriteChunks(stamp, input),
+        };
         writes.Write(stamp, KeyOf(CellKind.Schedule), CellPayloads.Write(stored.Write));
         return null;
     }
@@ -117,6 +139,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         EndPauseAndBackfill(writes.Tick());
         Write(CellKind.ScheduleProgress, CellPayloads.Write(default(ScheduleProgress).Write));
         TriggeredRuns.Remove(writes, store.Find(command.Id)!, static _ => true);
+        LastRunCell.Write(writes, store.Find(command.Id)!, default);
     }
 
     // Ticks count from the resume on, so resuming what runs must write nothing.

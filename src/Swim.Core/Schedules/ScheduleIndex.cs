@@ -10,7 +10,7 @@ internal sealed class ScheduleIndex(CellStore store)
     private static readonly ListPlace End = new(default, new WorkflowId(ulong.MaxValue, ulong.MaxValue));
 
     private readonly SortedSet<(ulong Namespace, ListPlace Place)> _ordered = [];
-    private readonly Dictionary<WorkflowId, (ulong Namespace, ListPlace Place)> _keys = [];
+    private readonly Dictionary<WorkflowId, (ulong Namespace, ListPlace Place, string Name)> _keys = [];
 
     // A schedule is noted before its cells are stored, so it is indexed only when the next page is requested.
     private readonly SortedSet<WorkflowId> _changed = [];
@@ -20,20 +20,22 @@ internal sealed class ScheduleIndex(CellStore store)
     public void Remove(WorkflowId id)
     {
         _changed.Remove(id);
-        if (_keys.Remove(id, out var key)) _ordered.Remove(key);
+        if (_keys.Remove(id, out var key)) _ordered.Remove((key.Namespace, key.Place));
     }
 
     /// <summary>Includes any other namespace whose name has the same hash.</summary>
-    public IEnumerable<ListPlace> After(string @namespace, ListPlace after)
+    public IEnumerable<ListPlace> After(string @namespace, ListPlace after, string namePart)
     {
         foreach (var id in _changed.ToList())
         {
             Remove(id);
-            if (store.Find(id) is { Submission: { } head } cells && ScheduleVersions.Exists(cells))
-                _ordered.Add(_keys[id] = (StableHash.Of(head.Namespace), new ListPlace(cells.Created, id)));
+            if (store.Find(id) is not { Submission: { } head } cells || StoredSchedule.Of(cells) is not { } stored) continue;
+            var key = _keys[id] = (StableHash.Of(head.Namespace), new ListPlace(cells.Created, id), stored.Name);
+            _ordered.Add((key.Namespace, key.Place));
         }
 
         var hash = StableHash.Of(@namespace);
-        return _ordered.GetViewBetween((hash, after), (hash, End)).Select(static key => key.Place).Where(place => place > after);
+        return _ordered.GetViewBetween((hash, after), (hash, End)).Select(static key => key.Place)
+            .Where(place => place > after && _keys[place.Id].Name.Contains(namePart, StringComparison.OrdinalIgnoreCase));
     }
 }

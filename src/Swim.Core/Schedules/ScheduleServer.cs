@@ -31,7 +31,8 @@ internal sealed class ScheduleServer(
     /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
     public SchedulesListed List(ListSchedulesCommand list, BucketSet served, BucketSet missing)
     {
-        var found = clock.Index.After(list.Namespace, list.After).Where(place => served.Contains(Buckets.BucketOf(place.Id.Place)))
+        var found = clock.Index.After(list.Namespace, list.After, list.NamePart)
+            .Where(place => served.Contains(Buckets.BucketOf(place.Id.Place)))
             .Select(place => ScheduleState.Of(call, store, place.Id)).OfType<ScheduleState>()
             .Where(one => one.Namespace == list.Namespace).Take(list.Limit + 1).ToList();
         return new SchedulesListed([.. found.Take(list.Limit).Select(Listed)], found.Count > list.Limit, missing);
@@ -59,10 +60,18 @@ internal sealed class ScheduleServer(
         if (command.CountsForOverlap) TriggeredRuns.Add(writes, schedule.Cells, submit.Id);
         relay.AskForPart(submit, reply =>
         {
+            if (reply is Submitted { Existing: false } run) NoteManualRun(command, run.Id);
             if (command.CountsForOverlap && reply is Submitted && store.Find(command.Id) is { Submission: not null } cells)
                 waits.Add(waits.For(asker, cells) with { Done = reply });
             else asker.Answer(call, reply);
         });
         return null;
+    }
+
+    // The schedule may have been deleted or handed over while the run was submitted.
+    private void NoteManualRun(ScheduleCommand command, WorkflowId run)
+    {
+        if (call.Placement.Acts(command.Bucket) && ScheduleState.Of(call, store, command.Id) is { } schedule)
+            LastRunCell.Write(writes, schedule.Cells, new LastRun(run, call.Now.WallMs, schedule.Progress.Run));
     }
 }

@@ -77,6 +77,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
         new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Skipping(missed), Backfill, stored.By.Name, problem)
         {
             Labels = cells.BytesOf(stored.Definition) is { } definition ? CanonicalWorkflow.LabelsOf(definition.Span) : [],
+            LastRun = LastRunCell.Read(cells, Progress.Run),
         };
 
     /// <summary>A backfill goes on while no regular tick is due, also during a pause.</summary>

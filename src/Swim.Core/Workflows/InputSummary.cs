@@ -13,6 +13,7 @@ internal static class InputSummary
     private const int ValueLengthMax = 48;
     private const int ReadBytesMax = 4_096;
     private const string More = "…";
+    private const string InternalPrefix = "swim-";
 
     /// <summary>The canonical JSON may lack its end. What is no JSON gives an empty text.</summary>
     public static string Of(ReadOnlySpan<byte> json)
@@ -20,7 +21,7 @@ internal static class InputSummary
         if (json is not [(byte)'{', ..]) return json.SequenceEqual("null"u8) ? "" : Cut(json, LengthMax);
         try
         {
-            return Cut(MembersOf(json[..Math.Min(json.Length, ReadBytesMax)]), LengthMax);
+            return Cut(MembersOf(WithoutNulls(json[..Math.Min(json.Length, ReadBytesMax)])), LengthMax);
         }
         catch (JsonException)
         {
@@ -28,9 +29,31 @@ internal static class InputSummary
         }
     }
 
+    private static Utf8JsonReader ReaderOf(ReadOnlySpan<byte> json) =>
+        new(json, isFinalBlock: false, new JsonReaderState(new JsonReaderOptions { MaxDepth = ReadBytesMax }));
+
+    // An entity's unset properties would crowd out those that identify it. Array elements stay, because their positions matter.
+    private static ReadOnlySpan<byte> WithoutNulls(ReadOnlySpan<byte> json)
+    {
+        if (json.IndexOf(":null"u8) < 0) return json;
+        var (kept, from) = (new List<byte>(json.Length), 0);
+        for (var reader = ReaderOf(json); reader.Read();)
+        {
+            var start = (int)reader.TokenStartIndex;
+            if (reader.TokenType != JsonTokenType.PropertyName || !reader.Read() || reader.TokenType != JsonTokenType.Null) continue;
+            kept.AddRange(json[from..start]);
+            from = (int)reader.BytesConsumed;
+            if (json[from..] is [(byte)',', ..]) from++;
+            else if (kept[^1] == ',') kept.RemoveAt(kept.Count - 1);
+        }
+
+        kept.AddRange(json[from..]);
+        return kept.ToArray();
+    }
+
     private static string MembersOf(ReadOnlySpan<byte> json)
     {
-        var reader = new Utf8JsonReader(json, isFinalBlock: false, new JsonReaderState(new JsonReaderOptions { MaxDepth = ReadBytesMax }));
+        var reader = ReaderOf(json);
         var text = new StringBuilder();
         reader.Read();
         while (text.Length <= LengthMax && reader.Read())
@@ -41,7 +64,7 @@ internal static class InputSummary
             var isWhole = reader.Read() && reader.TrySkip();
             var value = isWhole ? json[start..(int)reader.BytesConsumed] : json[start..];
             if (name == Jobs.ValueMember) Add(text, Cut(value, LengthMax));
-            else if (name != Jobs.DueMember) Add(text, $"{name}: {Cut(value, ValueLengthMax)}");
+            else if (!name.StartsWith(InternalPrefix, StringComparison.Ordinal)) Add(text, $"{name}: {Cut(value, ValueLengthMax)}");
             if (!isWhole) break;
         }
 

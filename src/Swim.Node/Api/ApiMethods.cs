@@ -161,6 +161,8 @@ internal static class ApiMethods
         new(Schedules, nameof(SchedulesService.CreateSchedule), Role.Submit, PostDocument(OneSchedule, "Saves a schedule.")),
         new(Schedules, nameof(SchedulesService.GetSchedule), Role.Read, Get(OneSchedule, "Returns a schedule with its next ticks."))
         { Answer = HttpAnswers.RefusingBodyAsync },
+        new(Schedules, nameof(SchedulesService.SetScheduleCron), Role.Submit,
+            Post(OneSchedule + "/cron", "Changes only the cron expression of a schedule.")),
         new(Schedules, nameof(SchedulesService.PauseSchedule), Role.Submit, Post(OneSchedule + "/pause", "Pauses a schedule.")),
         new(Schedules, nameof(SchedulesService.ResumeSchedule), Role.Submit, Post(OneSchedule + "/resume", "Resumes a schedule.")),
         new(Schedules, nameof(SchedulesService.DeleteSchedule), Role.Submit, Post(OneSchedule + "/delete", "Deletes a schedule.")),

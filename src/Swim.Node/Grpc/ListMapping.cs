@@ -37,7 +37,18 @@ internal static class ListMapping
             Focus = OverviewMapping.FocusOf(request),
             Activities = MaskOf(request.Activities),
             Key = request.Key,
+            Finished = FilterOf("finished", request.FinishedSinceUnixMs, request.FinishedUntilUnixMs),
+            Due = FilterOf("due", request.DueSinceUnixMs, request.DueUntilUnixMs),
         };
+    }
+
+    private static TimeFilter FilterOf(string time, long sinceMs, long untilMs)
+    {
+        if (sinceMs < 0 || untilMs < 0)
+            throw ApiErrors.Invalid($"{time}_{(sinceMs < 0 ? "since" : "until")}_unix_ms is negative. Use 0 for no bound.");
+        return untilMs == 0 || sinceMs <= untilMs
+            ? new TimeFilter(sinceMs, untilMs)
+            : throw ApiErrors.Invalid($"{time}_since_unix_ms is later than {time}_until_unix_ms: swap them.");
     }
 
     // For a whole ID, only its owner is asked.
@@ -67,6 +78,7 @@ internal static class ListMapping
             Incomplete = !listed.Missing.IsEmpty,
             BucketsUnreachable = listed.Missing.Count,
             NextPageToken = NextOf(listed),
+            FilteredByTime = list.Finished.IsSet || list.Due.IsSet,
         };
         response.Workflows.AddRange(listed.Workflows.Select(summary => ToProto(summary, list)));
         return response;

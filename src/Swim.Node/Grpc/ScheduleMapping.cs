@@ -29,6 +29,17 @@ internal static class ScheduleMapping
             LengthOf("catch_up_window", request.CatchUpWindow, grace));
     }
 
+    /// <summary>Returns the expression to store, and the dialect that it inherits, which is null if the request names one.</summary>
+    public static (string Cron, string? Inherited) CronOf(SetScheduleCronRequest request, ScheduleTiming current, long nowMs)
+    {
+        var (named, expression) = Split(request.Cron);
+        var inherited = named.Length == 0 ? ScheduleSyntax.Split(current.Cron).Dialect : null;
+        var cron = CronOf(ScheduleSyntax.InDialect(inherited ?? named, expression), ZoneOf(current), nowMs);
+
+        // @never and @every keep the prefix too. Otherwise, the next change would be read in the default dialect.
+        return (ScheduleSyntax.InDialect(inherited ?? named, cron), inherited);
+    }
+
     public static TickRange RangeOf(BackfillScheduleRequest request, ScheduleTiming timing, long nowMs)
     {
         var (from, to) = (TimeOf("from", request.From, timing), request.To.Length == 0 ? nowMs : TimeOf("to", request.To, timing));
@@ -54,6 +65,8 @@ internal static class ScheduleMapping
             { TicksOf(view.Timing, nowMs).Take(view.IsPaused ? 0 : NextCount).Select(tick => CronTimes.TextOf(tick, ZoneOf(view.Timing))) },
         LastTickUnixMs = view.Progress.TickMs,
         LastWorkflowId = view.Progress.Run == default ? "" : view.Progress.Run.ToString(),
+        LastRunId = LastRunOf(view)?.Id.ToString() ?? "",
+        LastRunUnixMs = LastRunOf(view)?.UnixMs ?? 0,
         Skipped = view.Progress.Skipped,
         BackfillLeft = CountOf(view.Backfill, view.Timing),
         SavedBy = view.SavedBy,
@@ -71,11 +84,21 @@ internal static class ScheduleMapping
             .Order(StringComparer.Ordinal);
     }
 
-    private static string CronOf(string given, NamedZone zone, long nowMs)
+    // An older owner reports only occurrences.
+    private static LastRun? LastRunOf(ScheduleView view) => view.LastRun != default ? view.LastRun
+        : view.Progress.Run != default ? new LastRun(view.Progress.Run, view.Progress.TickMs, view.Progress.Run)
+        : null;
+
+    private static (string Dialect, string Expression) Split(string given)
     {
         // Values from configuration files often keep their quotes or a byte order mark. Neither can be part of an expression.
         given = given.TrimStart('\uFEFF').Replace('"', ' ').Replace('\'', ' ');
-        var (dialect, cron) = ScheduleSyntax.Split(string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
+        return ScheduleSyntax.Split(string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
+    }
+
+    private static string CronOf(string given, NamedZone zone, long nowMs)
+    {
+        var (dialect, cron) = Split(given);
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
         if (ScheduleSyntax.IsNever(cron)) return ScheduleSyntax.Never;

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swim.Client.Jobs;
 using Swim.Core.Contract;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
@@ -43,6 +44,19 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     public override Task<Schedule> GetSchedule(ScheduleRequest request, ServerCallContext context) =>
         ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context), context);
 
+    // The core can't parse cron expressions. This node validates the new one, and the owner checks that its dialect still applies.
+    public override async Task<Schedule> SetScheduleCron(SetScheduleCronRequest request, ServerCallContext context)
+    {
+        var get = CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context);
+        var view = (await _core.AskAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
+        var (cron, inherited) = ScheduleMapping.CronOf(request, view.Timing, NowMs);
+        var change = get with { Action = ScheduleAction.SetCron, Timing = new(cron), ExpectedDialect = inherited };
+        var schedule = await ShowAsync(change, context).ConfigureAwait(false);
+        if (schedule.Labels.TryGetValue(DeclaredSchedules.Label, out var owner))
+            schedule.Warnings.Add($"The application '{owner}' declares this schedule and can undo the change. Change the declaration too.");
+        return schedule;
+    }
+
     public override Task<Schedule> PauseSchedule(ScheduleRequest request, ServerCallContext context) =>
         ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Pause, context), context);
 
@@ -65,15 +79,20 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
 
     public override async Task<ListSchedulesResponse> ListSchedules(ListSchedulesRequest request, ServerCallContext context)
     {
+        RequestText.Check("name_contains", request.NameContains);
         var page = new ListWorkflowsRequest { PageSize = request.PageSize, PageToken = request.PageToken };
         var command = ListMapping.FromProto(page, RequestText.NamespaceOf(request.Namespace, context));
-        var list = new ListSchedulesCommand(command.Namespace, command.After, command.Limit, command.Buckets);
+        var list = new ListSchedulesCommand(command.Namespace, command.After, command.Limit, command.Buckets)
+        {
+            NamePart = request.NameContains,
+        };
         var listed = await _core.AskAsync<SchedulesListed>(list, context).ConfigureAwait(false);
         return new ListSchedulesResponse
         {
             Schedules = { listed.Schedules.Select(one => ScheduleMapping.ToProto(one.View, NowMs)) },
             NextPageToken = ListMapping.NextOf(listed),
             Incomplete = !listed.Missing.IsEmpty,
+            FilteredByName = list.NamePart.Length > 0,
         };
     }
 

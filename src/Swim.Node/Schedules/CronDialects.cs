@@ -22,7 +22,7 @@ internal static partial class CronDialects
     {
         var (dialect, expression) = ScheduleSyntax.Split(cron);
         var fields = expression.Split(' ');
-        if (CronTimes.IsPeriod(cron) || fields.Length < 5 || cron == HangfireNever) return [];
+        if (CronTimes.IsPeriod(expression) || fields.Length < 5 || cron == HangfireNever) return [];
         string?[] warnings = dialect switch
         {
             "" when AwsAdvice(fields) is { } aws => [aws],

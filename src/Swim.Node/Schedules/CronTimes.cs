@@ -29,8 +29,9 @@ internal static class CronTimes
     public static ScheduleTicks? Of(string cron, NamedZone zone, out string fault)
     {
         fault = "";
-        var next = ScheduleSyntax.IsNever(cron) ? static _ => null
-            : IsPeriod(cron) ? OfPeriod(cron, out fault)
+        var expression = ScheduleSyntax.Split(cron).Expression;
+        var next = ScheduleSyntax.IsNever(expression) ? static _ => null
+            : IsPeriod(expression) ? OfPeriod(expression, out fault)
             : OfPattern(cron, zone.Rules, out fault);
         return next is null ? null : new ScheduleTicks(next)
         {

@@ -15,8 +15,9 @@ internal static class CronWords
     /// <summary>Empty where it cannot be read.</summary>
     public static string Of(string cron)
     {
-        if (ScheduleSyntax.IsNever(cron)) return OnlyTriggered;
-        if (Timetables.PeriodOf(cron) is { } period) return $"every {DurationText.Of(period)}, counted from the start of 1970 in UTC";
+        var expression = ScheduleSyntax.Split(cron).Expression;
+        if (ScheduleSyntax.IsNever(expression)) return OnlyTriggered;
+        if (Timetables.PeriodOf(expression) is { } period) return $"every {DurationText.Of(period)}, counted from the start of 1970 in UTC";
         if (CronPattern.Read(cron, out _)?.Spelled.ToList() is not { } all) return "";
         if (all is not [var first, ..]) return ScheduleSyntax.Split(cron).Dialect.Length > 0 ? OnlyTriggered : "";
         var (clock, days) = (ClockTimesOf(first), all.ConvertAll(DaysOf));

@@ -96,7 +96,7 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
     // A new owner gets nothing of a workflow whose tombstone has been dropped.
     private bool IsForgotten(Cell cell) => _deleted.TryGetValue(cell.Key.Workflow, out var deleted)
         && work.Cluster.TrueMs + (work.Cluster.Skew - work.Cluster.World.Forgetting.Grace).TotalMilliseconds > AgeOf(cell).PhysicalMs
-        && (cell.Timestamp <= deleted || cell.Key.Kind is CellKind.ScheduleProgress or CellKind.TriggeredRun);
+        && (cell.Timestamp <= deleted || cell.Key.Kind is CellKind.ScheduleProgress or CellKind.TriggeredRun or CellKind.LastRun);
 
     // A tombstone is not taken where its workflow is older than the low-water mark.
     private static HlcTimestamp AgeOf(Cell cell) =>

@@ -50,5 +50,6 @@ public sealed class FirstReleaseTests
         .. PeerSamples.All().Select(static message => (message.GetType().Name, PeerCodec.Encode(message, level: 0))),
         .. CellSamples.All().Select(static cell => (cell.Key.Kind.ToString(), PeerCodec.Encode(PushOf(cell)))),
         .. PacketSamples.All().Select(static packet => ("Packet", packet)),
+        "LastRun",
     ];
 }

@@ -40,6 +40,11 @@ internal static class PeerSamples
     [
         new Forward(1, new RetryCommand("default", Workflow) { IsBulk = true }),
         new AttemptHasKey(Attempt) { AcceptsLateSuccess = true },
+        new Forward(1, new ListCommand("a", ListPlace.Start, 9, 0, "", "", BucketSet.All()) { Finished = new(1, 2), Due = new(3, 4) }),
+        new Forward(1, new ListSchedulesCommand("default", ListPlace.Start, 9, BucketSet.All()) { NamePart = "report" }),
+        new Forward(1, new ScheduleCommand("default", "s", ScheduleAction.SetCron) { Timing = new("@daily"), ExpectedDialect = "" }),
+        new ForwardAnswer(1, new ScheduleShown(
+            new("s", "w", new("@daily"), false, default, default, "", "") { LastRun = new(Workflow, 5, default) }, AckLevel.K)),
         new Forward(1, new DiscardSignalCommand("default", Workflow, "go", "1")),
         new ForwardAnswer(1, new RunStatus(default, 0, [], 0, [], 0, [], "", "") { DiscardedEvents = [("go", "1")] }),
         new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { ReplacedTerms = new JobTerms() }),

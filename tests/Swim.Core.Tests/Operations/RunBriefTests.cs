@@ -14,7 +14,10 @@ public sealed class RunBriefTests
 {
     [Theory]
     [InlineData("""{"locale":"de","orderId":7}""", "locale: \"de\", orderId: 7")]
-    [InlineData("""{"a":{"b":[1,{}]},"swim-due":"5ms","z":null}""", """a: {"b":[1,{}]}, z: null""")]
+    [InlineData("""{"a":{"b":[1,{}]},"swim-due":"5ms","z":null}""", """a: {"b":[1,{}]}""")]
+    [InlineData("""{"a":null,"b":{"c":null,"d":[null],"e":null,"f":null},"g":":null"}""", "b: {\"d\":[null]}, g: \":null\"")]
+    [InlineData("""{"a":null,"swim-null":true,"swim-extra":[1]}""", "")]
+    [InlineData("""{"a":null,"b":1,"c":null,"d":"cut off""", "b: 1, d: \"cut off, …")]
     [InlineData("""{"swim-value":[1,2]}""", "[1,2]")]
     [InlineData("""{"a":1,"b":"cut off""", "a: 1, b: \"cut off, …")]
     [InlineData("7", "7")]

@@ -25,7 +25,7 @@ public sealed partial class RoleTests
             + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations GetOverview GetReports GetWorkflowStatus "
             + "ListSteps GetJournal"),
         ("submit", "SubmitWorkflow SubmitWorkflows CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
-            + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule "
+            + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule SetScheduleCron "
             + "RollbackWorkflow WaiveEffects CancelKeepingEffects CancelByKey RescheduleWorkflow DiscardSignal"),
         ("operate", "Drain Leave Elect RemoveMember DeleteWorkflow ResumeCluster"),
         ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace Backup"),

@@ -57,6 +57,19 @@ public sealed class StartAgainTests
         await plain.TriggerScheduleAsync(new() { Name = "own" });
     }
 
+    [Fact]
+    public async Task Changing_a_cron_expression_needs_the_grants_of_the_tools_and_keeps_those_of_the_saver()
+    {
+        await using var cluster = await StartAsync(1);
+        await SaveAsync(cluster.Client(Token()), "s", "tasks: [{ id: a, tool: 'shop:one' }]");
+        var change = new V1.SetScheduleCronRequest { Name = "s", Cron = "@never" };
+        await AssertDeniedAsync(cluster, cluster.Client(Token("submit")).SetScheduleCronAsync(change, default), "shop:one");
+
+        var other = cluster.Client(First.Sign(Unsigned("submit shop:one") with { Name = "bob" }));
+        Assert.Equal("ada", (await other.SetScheduleCronAsync(change, default)).SavedBy);
+        Assert.Contains(cluster.Audit(), static line => $"{line["method"]} {line["subject"]} {line["result"]}" == "SetScheduleCron s OK");
+    }
+
     private static string Fetch(HttpServer server) => $"tasks: [{{ id: a, tool: 'http:get', arguments: {{ url: '{server.Url()}' }} }}]";
 
     private static Task<V1.Schedule> SaveAsync(SwimClient client, string name, string document) =>

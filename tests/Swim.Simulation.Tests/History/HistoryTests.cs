@@ -229,6 +229,10 @@ public sealed class HistoryTests
         yield return all with { Search = new([], SinceUnixMs: middle.Created.PhysicalMs) };
         yield return all with { Search = new([], failure?.Code.ToLowerInvariant() ?? "none") };
         yield return all with { Search = new(["no=such"]) };
+        var finishedMs = DerivedRun.Of(middle).Summary!.FinishedMs;
+        yield return all with { Finished = new(finishedMs, 0) };
+        yield return all with { Finished = new(0, finishedMs), Limit = 7 };
+        yield return all with { Due = new(0, long.MaxValue) };
         yield return all with { Focus = new(Concerns.Failed, FailedTool: failure?.Tool ?? ""), WithDetails = true };
         foreach (var digits in new[] { 1, 3, 9, 32 }) yield return all with { IdPrefix = middle.Id.ToString()[..digits] };
         foreach (var cells in runs.Where(static (_, index) => index % 9 == 0))

@@ -70,7 +70,17 @@ internal static class ListCodec
             0,
             static list => list.Key.Length > 0,
             static (ref to, list) => to.Write(list.Key),
-            static (ref from, list) => list with { Key = from.ReadText(1_024) });
+            static (ref from, list) => list with { Key = from.ReadText(1_024) })
+        .Then(
+            0,
+            static list => list.Finished.IsSet,
+            static (ref to, list) => list.Finished.Write(ref to),
+            static (ref from, list) => list with { Finished = TimeFilter.Read(ref from) })
+        .Then(
+            0,
+            static list => list.Due.IsSet,
+            static (ref to, list) => list.Due.Write(ref to),
+            static (ref from, list) => list with { Due = TimeFilter.Read(ref from) });
 
     public static WireForm<Listed> Page => new(
         3,
@@ -83,11 +93,14 @@ internal static class ListCodec
         static (ref from) => new(from.ReadList(SummaryForm.Read, ListCommand.LimitMax), from.ReadBoolean(), from.ReadBuckets()));
 
     public static Command AsSent(Command command) => command is ListSchedulesCommand list
-        ? new ListCommand(list.Namespace, list.After, list.Limit, 0, "", "", list.Buckets) { Search = new([]) { IsOfSchedules = true } }
+        ? new ListCommand(list.Namespace, list.After, list.Limit, 0, list.NamePart, "", list.Buckets)
+        {
+            Search = new([]) { IsOfSchedules = true },
+        }
         : command;
 
     public static Command AsMeant(Command command) => command is ListCommand { Search.IsOfSchedules: true } list
-        ? new ListSchedulesCommand(list.Namespace, list.After, list.Limit, list.Buckets)
+        ? new ListSchedulesCommand(list.Namespace, list.After, list.Limit, list.Buckets) { NamePart = list.NamePrefix }
         : command;
 
     public static Reply AsSent(Reply reply) =>

@@ -230,6 +230,7 @@ public static class CellPayloads
             case CellKind.ScheduleProgress: ScheduleProgress.Read(ref reader); break;
             case CellKind.Backfill: TickRange.Read(ref reader); break;
             case CellKind.RunZone: RunZone.Read(ref reader); break;
+            case CellKind.LastRun: LastRun.Read(ref reader); break;
             case CellKind.TriggeredRun: reader.ReadId(); break;
             case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
             case CellKind.Votes: VoterTotals.Read(ref reader); break;

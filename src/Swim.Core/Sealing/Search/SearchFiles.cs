@@ -22,7 +22,7 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
     public static SectionKind[] SectionsFor(ListCommand list)
     {
         var concerns = list.Focus?.Concerns ?? Concerns.None;
-        if (list.Search?.OnlyPaused == true || list.Activities != 0 || (concerns & ~Concerns.Failed) != 0) return [];
+        if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet || (concerns & ~Concerns.Failed) != 0) return [];
         var needsFailure = concerns != Concerns.None || list.Search?.Error.Length > 0 || list.Focus?.Admits(null) == false;
         var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Admits(state));
         return
@@ -38,7 +38,7 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
         var newest = untilMs > 0 && untilMs <= List.After.Created.PhysicalMs ? HlcTimestamp.From(untilMs, 0) : List.After.Created;
         var readers = Files.Where(file => file.File.Table!.Buckets.Overlaps(Served))
             .SelectMany(_ => SectionsFor(List), (file, kind) => new RowReader(disk, file, kind))
-            .Where(reader => !reader.IsEmpty && reader.Section.Oldest <= newest)
+            .Where(reader => !reader.IsEmpty && reader.Section.Oldest <= newest && reader.Section.LastEndMs >= List.Finished.SinceUnixMs)
             .OrderByDescending(static reader => reader.Section.Newest[0]);
         var (found, damaged, rows) = (new SortedList<ListPlace, WorkflowSummary>(), new List<HistoryFile>(), 0L);
         foreach (var reader in readers.TakeWhile(reader => !IsBehindPage(new ListPlace(reader.Section.Newest[0], default), found)))
@@ -70,7 +70,7 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
 
     private void Take(in HistoryRow row, SortedList<ListPlace, WorkflowSummary> found)
     {
-        if (row.Place <= List.After || !List.Admits(row.Kind) || !List.Admits(row.Place)) return;
+        if (row.Place <= List.After || !List.Admits(row.Kind) || !List.Admits(row.Place) || !List.Finished.Admits(row.FinishedMs)) return;
         var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfEnd(row.Kind.State));
         if (!Admits(details, concerns) || !List.AdmitsKey(row.Place.Id, details.Brief?.Key ?? "")) return;
         var added = new AddedCount(details.Added, details.Added);
