@@ -53,10 +53,13 @@ internal static class OlderNodes
         }
     }
 
+    public static bool HasTimeFilter(ListWorkflowsRequest request) =>
+        request is not { FinishedSinceUnixMs: 0, FinishedUntilUnixMs: 0, DueSinceUnixMs: 0, DueUntilUnixMs: 0 };
+
     /// <summary>Awaits a page, and rejects it if the node ignored a filter. The caller might delete everything that is listed.</summary>
     public static async Task<ListWorkflowsResponse> AwaitFilteredAsync(ListWorkflowsRequest request, Task<ListWorkflowsResponse> call)
     {
-        var hasFilter = request is not { FinishedSinceUnixMs: 0, FinishedUntilUnixMs: 0, DueSinceUnixMs: 0, DueUntilUnixMs: 0 };
+        var hasFilter = HasTimeFilter(request);
         var page = await call.ConfigureAwait(false);
         return hasFilter && !page.FilteredByTime ? throw TooOld("filters by finish time or due time", null, "0.6") : page;
     }

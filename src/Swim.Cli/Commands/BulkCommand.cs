@@ -1,7 +1,6 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json.Nodes;
+using Grpc.Core;
 using Swim.Cli.Output;
 using Swim.Client;
 using Swim.V1;
@@ -9,21 +8,23 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// <c>swim bulk</c>: one action on many workflows. It first lists them with a code; given that code, it acts only if the list is the
-/// same.
+/// <c>swim bulk</c>: one action on many workflows. It first lists them with a code; given that code, it acts only on workflows
+/// of that list.
 /// </summary>
 internal sealed class BulkCommand(WorkflowFilter filter)
 {
     private const int CountMax = 100_000;
     private const int AtOnce = 32;
+    private const string NotWaiting = "NOT_WAITING";
 
     private static readonly WorkflowState[] Unsuccessful = [WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled];
+    private static readonly WorkflowActivity[] Delayed = [WorkflowActivity.Scheduled, WorkflowActivity.Retrying];
 
-    private readonly Argument<string> _action = new("ACTION") { Description = "retry, cancel, pause, resume or delete." };
+    private readonly Argument<string> _action = new("ACTION") { Description = "retry, run-now, cancel, pause, resume or delete." };
     private readonly Option<string> _confirm =
         new("--confirm")
         {
-            Description = "Confirmation code from the preview. Applies the action if the list is unchanged.",
+            Description = "Confirmation code from the preview. Applies the action to those of its workflows that still match.",
             HelpName = "CODE",
         };
     private readonly Option<bool> _yes = new("--yes") { Description = "Applies the action without confirmation, for scripts." };
@@ -31,9 +32,9 @@ internal sealed class BulkCommand(WorkflowFilter filter)
 
     public static Command Create(CommandRunner runner)
     {
-        var command = new Command("bulk", "Previews a bulk action. With --confirm, applies it to exactly the listed workflows.");
+        var command = new Command("bulk", "Previews a bulk action. With --confirm, applies it only to the listed workflows.");
         var self = new BulkCommand(new WorkflowFilter(command));
-        command.Add(self._action.AcceptOnlyFromAmong("retry", "cancel", "pause", "resume", "delete"));
+        command.Add(self._action.AcceptOnlyFromAmong("retry", "run-now", "cancel", "pause", "resume", "delete"));
         foreach (var option in new Option[] { self._confirm, self._yes, self._reason }) command.Add(option);
         command.SetAction(
             (parsed, cancel) => runner.RunAsync(parsed, follows: true, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
@@ -45,11 +46,12 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         filter.RefuseEmpty(parsed);
         var action = parsed.GetRequiredValue(_action);
         var list = await FindAsync(run, filter.Request(parsed, TimeProvider.System), action, cancel).ConfigureAwait(false);
-        var (code, given) = (CodeOf(action, list), parsed.GetValue(_confirm));
-        if (given is not null && given != code)
-            throw new BadInputException("The list has changed, so nothing was done. List it again without --confirm.");
+        var (previews, given) = (new BulkPreviews(action, run.Terminal.Environment), parsed.GetValue(_confirm));
+        var code = given ?? previews.CodeOf(list);
+        if (given is not null) list = Confirm(previews, given, list, run.Terminal.Error);
         if (!run.IsJson) ListText.Write(run.Terminal.Out, list, hasWholeIds: true);
         var acts = given is not null || parsed.GetValue(_yes);
+        if (!acts) previews.Save(list);
         var outcome = new Outcome();
         if (acts) await ActAsync(run.Client, list, action, parsed.GetValue(_reason) ?? "", outcome, cancel).ConfigureAwait(false);
         if (run.IsJson) WriteJson(run.Terminal.Out, list, code, acts, outcome);
@@ -63,6 +65,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         CommandRun run, ListWorkflowsRequest request, string action, CancellationToken cancel)
     {
         if (request.States.Count == 0) request.States.Add(StatesFor(action));
+        if (action == "run-now" && request.Activities.Count == 0) request.Activities.Add(Delayed);
         var list = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, CountMax, cancel)).ConfigureAwait(false);
         if (list.NextPageToken.Length > 0)
             throw new BadInputException($"More than {CountMax} workflows match: narrow it with --since and --until.");
@@ -81,12 +84,18 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     private static bool Applies(string action, WorkflowSummary workflow) => workflow.ParentId.Length == 0 && action switch
     {
         "retry" => Unsuccessful.Contains(workflow.State) || (workflow.State == WorkflowState.Running && workflow.TasksFailed > 0),
+        "run-now" => workflow is { State: WorkflowState.Running, Paused: false } && Delayed.Contains(workflow.Activity),
         "pause" or "resume" => workflow.State == WorkflowState.Running && workflow.Paused == (action == "resume"),
         _ => StatesFor(action).Contains(workflow.State),
     };
 
-    private static string CodeOf(string action, List<WorkflowSummary> list) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(action + string.Concat(list.Select(one => one.WorkflowId)))), 0, 4);
+    private static List<WorkflowSummary> Confirm(BulkPreviews previews, string code, List<WorkflowSummary> matches, TextWriter error)
+    {
+        var (confirmed, gone) = previews.Confirm(code, matches);
+        if (matches.Count > confirmed.Count) error.WriteLine($"swim: left out {matches.Count - confirmed.Count} not in the preview");
+        if (gone > 0) error.WriteLine($"swim: left out {gone} no longer matching");
+        return confirmed;
+    }
 
     private static System.Threading.Tasks.Task ActAsync(
         SwimClient client, List<WorkflowSummary> list, string action, string reason, Outcome outcome, CancellationToken cancel)
@@ -104,7 +113,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
                 }
                 catch (SwimException failure)
                 {
-                    var lines = failure.Code == SwimErrorCodes.Outdated ? outcome.Skipped : outcome.Errors;
+                    var lines = failure.Code is SwimErrorCodes.Outdated or NotWaiting ? outcome.Skipped : outcome.Errors;
                     lock (lines) lines[one.WorkflowId] = $"{failure.Code}: {failure.Message}";
                 }
             }
@@ -117,11 +126,18 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         {
             "retry" => client.RetryAsync(
                 new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason, Bulk = true }, stop),
+            "run-now" => RunNowAsync(client, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason }, stop),
             "cancel" => client.CancelAsync(one.WorkflowId, one.Namespace, stop),
             "pause" => client.PauseAsync(one, stop),
             "resume" => client.ResumeAsync(one, stop),
             _ => client.DeleteAsync(new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId }, stop),
         };
+
+    private static async System.Threading.Tasks.Task RunNowAsync(SwimClient client, RescheduleWorkflowRequest one, CancellationToken stop)
+    {
+        if ((await client.RescheduleAsync(one, stop).ConfigureAwait(false)).Moved) return;
+        throw new SwimException(StatusCode.FailedPrecondition, NotWaiting, "It no longer waits for a delay or a retry.", retryable: false);
+    }
 
     private static void WriteResult(TextWriter writer, string action, int count, Outcome outcome)
     {

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Swim.Cli.Output;
-using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.V1;
 
@@ -34,18 +33,19 @@ internal sealed class WorkflowFilter
         new("--label") { Description = "Only workflows with this label.", HelpName = "NAME[=VALUE]" };
     private readonly Option<string> _error =
         new("--error") { Description = "Only workflows with this error code or text.", HelpName = "TEXT" };
-    private readonly Option<string> _since =
-        new("--since") { Description = "Only workflows submitted since this time: 1d (ago), or a date.", HelpName = "TIME" };
-    private readonly Option<string> _until =
-        new("--until") { Description = "Only workflows submitted before this time: 1d (ago), or a date.", HelpName = "TIME" };
+    private readonly TimeRangeOptions _submitted = new("", "submitted");
+    private readonly TimeRangeOptions _finished = new("finished-", "finished");
+    private readonly TimeRangeOptions _due = new("due-", "due", looksAhead: true);
 
     public WorkflowFilter(Command command)
     {
         _states.CompletionSources.Add([.. States.Keys]);
         _activities.CompletionSources.Add([.. Activities.Keys]);
-        Option[] options = [_states, _activities, _failed, _paused, _name, _id, _key, _labels, _error, _since, _until, _space];
+        Option[] options = [_states, _activities, _failed, _paused, _name, _id, _key, _labels, _error, .. Times, _space];
         foreach (var option in options) command.Add(option);
     }
+
+    private Option[] Times => [_submitted.Since, _submitted.Until, _finished.Since, _finished.Until, _due.Since, _due.Until];
 
     public static WorkflowState StateOf(string given) => States.TryGetValue(given.ToUpperInvariant(), out var state)
         ? state
@@ -55,7 +55,8 @@ internal sealed class WorkflowFilter
     /// <summary>A variable that a script did not set must not choose all workflows.</summary>
     public void RefuseEmpty(ParseResult parsed)
     {
-        foreach (var option in new Option[] { _states, _activities, _name, _id, _key, _labels, _error, _since, _until, _space })
+        Option[] options = [_states, _activities, _name, _id, _key, _labels, _error, .. Times, _space];
+        foreach (var option in options)
         {
             if (parsed.GetResult(option) is { Implicit: false, Tokens: var given }
                 && (given.Count == 0 || given.Any(token => IsEmpty(option, token.Value))))
@@ -65,16 +66,18 @@ internal sealed class WorkflowFilter
 
     public ListWorkflowsRequest Request(ParseResult parsed, TimeProvider clock)
     {
-        var request = Read(parsed, clock);
-        if (request.UntilUnixMs == 0 || request.SinceUnixMs <= request.UntilUnixMs) return request;
-        throw new BadInputException($"--since {parsed.GetValue(_since)} is later than --until {parsed.GetValue(_until)}: swap them.");
+        var (request, nowMs) = (Read(parsed), clock.GetUtcNow().ToUnixTimeMilliseconds());
+        (request.SinceUnixMs, request.UntilUnixMs) = _submitted.Read(parsed, nowMs);
+        (request.FinishedSinceUnixMs, request.FinishedUntilUnixMs) = _finished.Read(parsed, nowMs);
+        (request.DueSinceUnixMs, request.DueUntilUnixMs) = _due.Read(parsed, nowMs);
+        return request;
     }
 
     // Spaces and commas are valid in these names, and are matched exactly.
     private bool IsEmpty(Option option, string value) =>
         option == _key || option == _name || option == _space ? value.Length == 0 : string.IsNullOrWhiteSpace(value.Replace(',', ' '));
 
-    private ListWorkflowsRequest Read(ParseResult parsed, TimeProvider clock) => new()
+    private ListWorkflowsRequest Read(ParseResult parsed) => new()
     {
         Namespace = parsed.GetValue(_space),
         NamePrefix = parsed.GetValue(_name),
@@ -85,8 +88,6 @@ internal sealed class WorkflowFilter
         Paused = parsed.GetValue(_paused),
         Labels = { (parsed.GetValue(_labels) ?? []).SelectMany(LabelOption.Checked) },
         Error = parsed.GetValue(_error) ?? "",
-        SinceUnixMs = TimeOf(parsed, _since, clock),
-        UntilUnixMs = TimeOf(parsed, _until, clock),
     };
 
     private static IEnumerable<string> Listed(ParseResult parsed, Option<string[]> option) => (parsed.GetValue(option) ?? [])
@@ -107,13 +108,4 @@ internal sealed class WorkflowFilter
             ? throw new BadInputException("A paused workflow has the state RUNNING: use --paused.")
             : StateOrAdviceOf(given))
         .Concat(parsed.GetValue(_failed) ? [WorkflowState.Failed, WorkflowState.Partial] : []);
-
-    private static long TimeOf(ParseResult parsed, Option<string> option, TimeProvider clock)
-    {
-        if (parsed.GetValue(option) is not { } given) return 0;
-        if (DurationText.TryParse(given, out var ago))
-            return Math.Max(1, clock.GetUtcNow().ToUnixTimeMilliseconds() - (long)ago.TotalMilliseconds);
-        return DateText.UnixMsOf(given)
-            ?? throw new BadInputException($"{option.Name} '{given}' is not a time: write 90m, 1d, 2027-01-31 or 2027-01-31T08:00+01:00.");
-    }
 }

@@ -22,6 +22,7 @@ internal static class WorkflowPages
                 throw new BadInputException("--activity and --key need a node of version 0.5 or later. The node that answered is older.");
             all.Workflows.AddRange(page.Workflows.Take(request.PageSize));
             all.NextPageToken = page.NextPageToken;
+            all.FilteredByTime = page.FilteredByTime;
             all.Incomplete |= page.Incomplete;
             all.BucketsUnreachable = Math.Max(all.BucketsUnreachable, page.BucketsUnreachable);
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Node.Drawing;
 using Swim.V1;
 
 namespace Swim.Cli.Output;
@@ -34,7 +35,7 @@ public static class ListText
                 Moment.Text(workflow.CreatedUnixMs),
                 workflow.FinishedUnixMs == 0 ? "-" : Elapsed.Text(workflow.FinishedUnixMs - workflow.CreatedUnixMs),
                 workflow.DueUnixMs == 0 ? "-" : Moment.Text(workflow.DueUnixMs),
-                workflow.Key.Length == 0 ? "-" : workflow.Key,
+                RowKeys.Of(workflow) is [_, ..] key ? key : "-",
                 workflow.Details is { InputSummary: [_, ..] input } ? $"{workflow.Name}({input})" : workflow.Name);
         }
 

@@ -23,11 +23,22 @@ internal sealed class ScheduleCommand(CommandRunner runner)
             (client, one, _, cancel) => client.PauseScheduleAsync(one, cancel), ScheduleText.Write),
         Of(new("resume", "Resumes a schedule at its next occurrence."), (client, one, _, cancel) =>
             client.ResumeScheduleAsync(one, cancel), ScheduleText.Write),
+        SetCron(),
         Trigger(),
         Backfill(),
         Of(new("delete", "Deletes a schedule but keeps its runs."), (client, one, _, cancel) => DeleteAsync(client, one, cancel),
             static (writer, gone) => writer.WriteLine(Printable.Line($"{gone.Name}  {OutcomeOf(gone)}"))),
     };
+
+    private Command SetCron()
+    {
+        var cron = new Argument<string>("CRON") { Description = "The new expression, in the schedule's dialect unless it has a prefix." };
+        var command = Of(new("set-cron", "Changes only the cron expression of a schedule."), (client, one, parsed, cancel) =>
+            client.SetScheduleCronAsync(new() { Namespace = one.Namespace, Name = one.Name, Cron = parsed.GetRequiredValue(cron) }, cancel),
+            ScheduleText.Write);
+        command.Add(cron);
+        return command;
+    }
 
     private Command Trigger()
     {
@@ -65,11 +76,17 @@ internal sealed class ScheduleCommand(CommandRunner runner)
     private Command List()
     {
         var space = NamespaceOption.Create();
-        var command = new Command("list", "Lists the schedules of a namespace.") { space };
+        var name = new Option<string>("--name") { Description = "Only names that contain TEXT, ignoring case.", HelpName = "TEXT" };
+        var command = new Command("list", "Lists the schedules of a namespace.") { name, space };
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
-            var all = await run.AskAsync(ReadAsync(run.Client, new() { Namespace = parsed.GetValue(space), PageSize = 1_000 }, limit))
-                .ConfigureAwait(false);
+            var request = new ListSchedulesRequest
+            {
+                Namespace = parsed.GetValue(space),
+                NameContains = parsed.GetValue(name) ?? "",
+                PageSize = 1_000,
+            };
+            var all = await run.AskAsync(ReadAsync(run.Client, request, limit)).ConfigureAwait(false);
             run.Print(all, ScheduleText.WriteList);
             if (all.Incomplete)
                 await run.Terminal.Error.WriteLineAsync("swim: incomplete: some nodes could not be reached").ConfigureAwait(false);

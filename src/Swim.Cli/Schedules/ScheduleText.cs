@@ -25,10 +25,11 @@ internal static class ScheduleText
 
     public static void WriteList(TextWriter writer, ListSchedulesResponse list)
     {
-        var table = new TextTable("NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", "");
+        var table = new TextTable("NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", "LAST RUN", "");
         foreach (var one in list.Schedules.OrderBy(static one => one.Name, StringComparer.Ordinal))
             table.Add(
-                one.Name, one.Cron, one.TimeZone, one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-"), one.WorkflowName, one.Problem);
+                one.Name, one.Cron, one.TimeZone, one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-"), one.WorkflowName,
+                one.LastRunUnixMs == 0 ? "-" : Moment.Text(one.LastRunUnixMs), one.Problem);
         table.WriteTo(writer);
     }
 
@@ -40,7 +41,8 @@ internal static class ScheduleText
         if (one.SavedBy.Length > 0) yield return $"saved by {one.SavedBy}";
         if (one.LastTickUnixMs > 0) yield return $"last tick {Moment.Text(one.LastTickUnixMs)}; {one.Skipped} skipped so far";
         else if (one.Skipped > 0) yield return $"{one.Skipped} skipped so far";
-        if (one.LastWorkflowId.Length > 0) yield return $"last run {one.LastWorkflowId}";
+        if (one.LastRunId.Length > 0) yield return $"last run {one.LastRunId} at {Moment.Text(one.LastRunUnixMs)}";
+        else if (one.LastWorkflowId.Length > 0) yield return $"last run {one.LastWorkflowId}";
         if (one.BackfillLeft > 0) yield return $"backfill: {one.BackfillLeft} ticks left";
         if (one.Problem.Length > 0) yield return one.Problem;
         foreach (var tick in one.NextTicks) yield return $"next {tick}{WeekdayOf(tick)}";

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using NodaTime;
-using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Drawing;
 using Swim.Node.Schedules;
@@ -49,11 +48,11 @@ internal sealed class PageClock(NamedZone zone, long nowMs)
         return aheadMs >= 0 ? $"in {DurationWords.Rough(aheadMs)}" : $"{DurationWords.Rough(-aheadMs)} ago";
     }
 
-    /// <summary>A time as people type it: so long ago, or a date whose year comes first. 0 for an empty text.</summary>
-    public long Read(string field, string text)
+    /// <summary>A time as people type it: relative to now, or a date whose year comes first. 0 for an empty text.</summary>
+    public long Read(string field, string text, bool looksAhead)
     {
         if (text.Length == 0) return 0;
-        if (DurationText.TryParse(text, out var ago)) return Math.Max(1, nowMs - (long)ago.TotalMilliseconds);
+        if (RelativeTime.UnixMsOf(text, nowMs, looksAhead) is { } relative) return relative;
         var plain = CultureInfo.InvariantCulture;
         if (!text.Take(4).All(char.IsAsciiDigit) || !DateTime.TryParse(text, plain, DateTimeStyles.AdjustToUniversal, out var time))
             throw ApiErrors.Invalid($"{field}: '{text}' is not a time. Write 90m, 1d, 2027-01-31 or 2027-01-31 08:00.");

@@ -2,6 +2,7 @@ using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Swim.Client;
+using Swim.Node.Calls;
 using Swim.Node.Http;
 using Swim.Node.Web.Screens;
 
@@ -10,6 +11,8 @@ namespace Swim.Node.Web.Actions;
 /// <summary>Does what a dialog has sent, to each of its targets.</summary>
 internal static class Deeds
 {
+    private const int RateLimitWaitsMax = 10;
+
     private static readonly ParallelOptions AtOnce = new() { MaxDegreeOfParallelism = 16 };
 
     /// <summary>Gives where to go next, or else the page that tells what has failed.</summary>
@@ -29,27 +32,36 @@ internal static class Deeds
         {
             foreach (var at in group) problems[at] = await TryAsync(action, visit, targets[at], form).ConfigureAwait(false);
         }).ConfigureAwait(false);
-        var failed = targets.Zip(problems).Where(static one => one.Second is not null).ToList();
+        var failed = targets.Zip(problems).Where(static one => one.Second is not null).OrderBy(one => IsSkipped(one.Second!)).ToList();
         if (failed.Count == 0) return (After(visit.Address.Plain, action, targets.Count), null);
         var dialog = new Dialog(action, [.. failed.Select(static one => new DialogLine(one.First, "", null, one.Second!.Error.Message))])
         {
             Done = targets.Count - failed.Count,
-            Skipped = failed.Count(static one => one.Second!.Error.Code == SwimErrorCodes.Outdated),
+            Skipped = failed.Count(one => IsSkipped(one.Second!)),
             Status = failed.Count == targets.Count ? failed[0].Second!.Status : null,
         };
         return (null, new Page(await Screen.LoadAsync(visit).ConfigureAwait(false), visit) { Dialog = dialog });
+
+        bool IsSkipped(Problem problem) =>
+            problem.Error.Code == SwimErrorCodes.Outdated || (problem.Error.Code == "NOT_WAITING" && targets.Count > 1);
     }
 
     private static PageAddress After(PageAddress address, PageAction action, int count) =>
         (action == PageAction.Delete && address["run"].Length > 0 ? address.Home : address)
         .With("done", action.Name).With("count", count.ToString(CultureInfo.InvariantCulture));
 
-    private static async Task<Problem?> TryAsync(PageAction action, Visit visit, Target target, PostedForm form)
+    private static async Task<Problem?> TryAsync(PageAction action, Visit visit, Target target, PostedForm form, int waits = 0)
     {
         try
         {
             await action.CallAsync(visit, target, form).ConfigureAwait(false);
             return null;
+        }
+        catch (RpcException failure) when (waits < RateLimitWaitsMax && ApiErrors.CodeOf(failure) == "RATE_LIMITED")
+        {
+            // Through 'swim ui', each target counts toward the token's rate limit, which is replenished every second.
+            await Task.Delay(TimeSpan.FromSeconds(1), visit.Visitor.Ending).ConfigureAwait(false);
+            return await TryAsync(action, visit, target, form, waits + 1).ConfigureAwait(false);
         }
         catch (RpcException failure)
         {

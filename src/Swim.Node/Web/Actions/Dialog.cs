@@ -7,6 +7,9 @@ namespace Swim.Node.Web.Actions;
 /// <param name="Lines">All that it is done to. The form sends these, and never a filter, which may match others by then.</param>
 internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines)
 {
+    /// <summary>Further lines are only counted, which keeps the page small.</summary>
+    public const int ShownMax = 1_000;
+
     /// <summary>What will happen.</summary>
     public string Effect { get; init; } = Action.Effect;
 
@@ -16,7 +19,7 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     /// <summary>Null while it asks. Afterwards, how often it has worked; the lines are then those that failed.</summary>
     public int? Done { get; init; }
 
-    /// <summary>How many of the lines are outdated runs that a bulk retry has left out.</summary>
+    /// <summary>How many of the lines are runs that a bulk action has left out, because they are outdated or no longer waiting.</summary>
     public int Skipped { get; init; }
 
     /// <summary>True where a cancel would start undos.</summary>

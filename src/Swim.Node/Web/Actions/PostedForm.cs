@@ -8,7 +8,7 @@ namespace Swim.Node.Web.Actions;
 internal sealed class PostedForm(IFormCollection fields)
 {
     private static readonly FormOptions Limits =
-        new() { ValueCountLimit = 2 * Questions.TargetsMax, ValueLengthLimit = RequestBody.BytesMax };
+        new() { ValueCountLimit = 2 * Dialog.ShownMax, ValueLengthLimit = RequestBody.BytesMax };
 
     /// <summary>Empty where it is not there.</summary>
     public string this[string name] => fields[name] is [{ } text, ..] ? text : "";
@@ -16,7 +16,14 @@ internal sealed class PostedForm(IFormCollection fields)
     /// <summary>Made with the form, so that sending it twice does no more than sending it once.</summary>
     public string RequestId => this["request"];
 
-    public IReadOnlyList<Target> Targets => [.. fields["target"].Distinct().Select(text => TargetOf(text ?? ""))];
+    public IReadOnlyList<Target> Targets => [.. fields["target"].Concat(PackedTargets).Distinct().Select(text => TargetOf(text ?? ""))];
+
+    private IEnumerable<string> PackedTargets =>
+        this["targets"].Split(' ', Questions.TargetsMax + 1, StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString);
+
+    /// <summary>Joins targets into one field, because an application's middleware rejects a form with more than 1,024 fields.</summary>
+    public static string Pack(IEnumerable<Target> targets) =>
+        string.Join(' ', targets.Select(static target => Uri.EscapeDataString(target.ToString())));
 
     public static async Task<PostedForm> ReadAsync(HttpContext http)
     {

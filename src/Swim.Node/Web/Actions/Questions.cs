@@ -8,13 +8,15 @@ namespace Swim.Node.Web.Actions;
 /// <summary>Finds out what an action would touch, for its dialog.</summary>
 internal static class Questions
 {
-    /// <summary>In one dialog.</summary>
-    public const int TargetsMax = 1_000;
+    /// <summary>In one dialog. Their IDs fit the request size of 1 MB that many proxies allow.</summary>
+    public const int TargetsMax = 20_000;
 
-    private const int PagesMax = 20;
+    private const int PageSize = 1_000;
+    private const int PagesMax = 40;
     private const int NamedMax = 20;
     private const string OfChild =
         "This is a child run. Tasks that wait for this event in its parent or in other children also receive it.";
+    private const string OfMore = "More runs match than one action can take. Repeat the action for the rest, or use 'swim bulk'.";
     private const string OfMethod = "The method receives your response as the event's payload and decides how to continue.";
     private const string OfRetry = "Successful tasks don't run again, even if an on_failure or finally task reversed their work.";
 
@@ -110,7 +112,7 @@ internal static class Questions
         var (passedOver, hasUndos, isIncomplete) = (0, false, false);
         do
         {
-            var page = await search.PageAsync(TargetsMax, token).ConfigureAwait(false);
+            var page = await search.PageAsync(PageSize, token).ConfigureAwait(false);
             var fitting = page.Workflows.Where(action.AppliesTo).ToList();
             lines.AddRange(fitting.SelectMany(run => action.IsForEvent ? EventsOf(run, "") : [LineOf(run, new(run.WorkflowId), "")]));
             passedOver += page.Workflows.Count - fitting.Count;
@@ -122,9 +124,9 @@ internal static class Questions
         string?[] notes =
         [
             passedOver > 0 ? $"Excluded because this action doesn't apply: {Texts.Count(passedOver, "run")}." : null,
-            token.Length > 0 || lines.Count > TargetsMax ? "More runs match. Only those listed are affected; see 'swim bulk'." : null,
+            token.Length > 0 || lines.Count > TargetsMax ? OfMore : null,
             action == PageAction.Retry && lines.Count > 0 ? OfRetry : null,
-            isIncomplete ? "Some nodes did not respond, so runs may be missing. Only those listed are affected." : null,
+            isIncomplete ? "Some nodes did not respond, so runs may be missing. Only those counted are affected." : null,
         ];
         return new Dialog(action, [.. lines.Take(TargetsMax)]) { Notes = [.. notes.OfType<string>()], HasUndos = hasUndos };
     }
@@ -144,6 +146,6 @@ internal static class Questions
     private static DialogLine LineOf(WorkflowSummary run, Target target, string detail) => new(target, run.Name, Look.Of(run), detail)
     {
         Arguments = run.Details?.InputSummary ?? "",
-        Key = run.Key,
+        Key = RowKeys.Of(run),
     };
 }

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swim.Client;
 using Swim.Node.Calls;
 using Swim.V1;
 
@@ -30,6 +31,9 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         ("cancelled", "Cancelled", [WorkflowState.Cancelled]),
     ];
 
+    /// <summary>The values of the field <c>time</c>, which selects the time that <c>since</c> and <c>until</c> apply to.</summary>
+    public static IReadOnlyList<(string Name, string Label)> Times { get; } = [("", "Submitted"), ("finished", "Finished"), ("due", "Due")];
+
     public static string NameOf(RunConcern concern) => $"{concern}".ToLowerInvariant();
 
     public static string NameOf(WorkflowActivity activity) => $"{activity}".ToLowerInvariant();
@@ -40,7 +44,10 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         // Spaces around pasted text are ignored, unless a key has exactly those spaces.
         if (TypedName.Parse(text) is var name && name != text && !await IsKeyAsync(visit, text).ConfigureAwait(false)) text = name;
         if (text.Length == 0) return new RunSearch(visit, request);
-        if (await IdOfAsync(visit, text).ConfigureAwait(false) is { } id) request.IdPrefix = id;
+        var id = await IdOfAsync(visit, text).ConfigureAwait(false);
+        var mayBeKey = id != text && (request.Key.Length == 0 || request.Key == text);
+        if (mayBeKey && await HasRunsAsync(visit, text).ConfigureAwait(false)) request.Key = text;
+        else if (id is not null) request.IdPrefix = id;
         else request.NamePart = text;
         return new RunSearch(visit, request);
     }
@@ -50,14 +57,13 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         var asked = new ListWorkflowsRequest(request) { PageSize = size, PageToken = token };
         try
         {
-            var page = await visit.Visitor.Workflows.ListWorkflowsAsync(asked).ConfigureAwait(false);
-            if (!page.Workflows.All(IsMatch)) throw ApiErrors.Invalid("This filter needs a node of a later version.");
-            return page.Workflows.Count > 0 ? page : await ByKeyAsync(asked).ConfigureAwait(false) ?? page;
+            var page = await ListAsync(asked).ConfigureAwait(false);
+            return page.Workflows.All(IsMatch) ? page : throw NodeTooOld();
         }
         catch (RpcException failure) when (asked.NamePart.Length > 0 && ApiErrors.CodeOf(failure) == "MEMBER_TOO_OLD")
         {
             (asked.NamePrefix, asked.NamePart) = (asked.NamePart, "");
-            return await visit.Visitor.Workflows.ListWorkflowsAsync(asked).ConfigureAwait(false);
+            return await ListAsync(asked).ConfigureAwait(false);
         }
     }
 
@@ -78,13 +84,24 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
             Error = address["error"],
             FailedTool = address["tool"],
             FailedCode = address["code"],
-            SinceUnixMs = visit.Clock.Read("From", address["since"]),
-            UntilUnixMs = visit.Clock.Read("To", address["until"]),
         };
-        return request.UntilUnixMs == 0 || request.SinceUnixMs <= request.UntilUnixMs
-            ? request
-            : throw ApiErrors.Invalid("'From' is later than 'To': swap them.");
+        SetTimes(visit, request);
+        return request;
     }
+
+    private static void SetTimes(Visit visit, ListWorkflowsRequest request)
+    {
+        var time = visit.Address["time"].ToLowerInvariant();
+        var since = visit.Clock.Read("From", visit.Address["since"], looksAhead: time == "due");
+        var until = visit.Clock.Read("To", visit.Address["until"], looksAhead: time == "due");
+        if (until != 0 && since > until) throw ApiErrors.Invalid("'From' is later than 'To': swap them.");
+        if (time is "" or "submitted") (request.SinceUnixMs, request.UntilUnixMs) = (since, until);
+        else if (time == "finished") (request.FinishedSinceUnixMs, request.FinishedUntilUnixMs) = (since, until);
+        else if (time == "due") (request.DueSinceUnixMs, request.DueUntilUnixMs) = (since, until);
+        else throw Unknown("time", time, Times.Select(static one => one.Label.ToLowerInvariant()));
+    }
+
+    private static RpcException NodeTooOld() => ApiErrors.Invalid("This filter needs a node of a later version.");
 
     private static RunConcern ConcernOf(string name)
     {
@@ -96,9 +113,12 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     private static RpcException Unknown(string field, string given, IEnumerable<string> known) =>
         ApiErrors.Invalid($"{field} cannot be '{given}': use {string.Join(", ", known)}.");
 
-    private static async Task<bool> IsKeyAsync(Visit visit, string text)
+    private static async Task<bool> IsKeyAsync(Visit visit, string text) =>
+        await IdOfAsync(visit, text).ConfigureAwait(false) is not null || await HasRunsAsync(visit, text).ConfigureAwait(false);
+
+    // Looking up a reusable key finds only its open job, so this needs a list.
+    private static async Task<bool> HasRunsAsync(Visit visit, string text)
     {
-        if (await IdOfAsync(visit, text).ConfigureAwait(false) is not null) return true;
         var listing = visit.Visitor.Workflows.ListWorkflowsAsync(new() { Namespace = visit.Namespace, Key = text, PageSize = 1 });
         return (await Answer.OfAsync(listing).ConfigureAwait(false)).Value?.Workflows is [var run] && run.Key == text;
     }
@@ -113,13 +133,10 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         return mayBeId && await visit.SummaryAsync(text).ConfigureAwait(false) is not null ? text : null;
     }
 
-    // A key that is used again and again names only its open job, so those that have ended are found by a list.
-    private async Task<ListWorkflowsResponse?> ByKeyAsync(ListWorkflowsRequest byName)
+    private async Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest asked)
     {
-        if (byName is not { NamePart.Length: > 0, Key: "" }) return null;
-        var asked = new ListWorkflowsRequest(byName) { NamePart = "", Key = byName.NamePart };
-        var found = await Answer.OfAsync(visit.Visitor.Workflows.ListWorkflowsAsync(asked)).ConfigureAwait(false);
-        return found.Value?.Workflows.All(run => run.Key == asked.Key) == true ? found.Value : null;
+        var page = await visit.Visitor.Workflows.ListWorkflowsAsync(asked).ConfigureAwait(false);
+        return OlderNodes.HasTimeFilter(asked) && !page.FilteredByTime ? throw NodeTooOld() : page;
     }
 
     // 'swim ui' may ask an older node, which passes over the conditions that it does not know.

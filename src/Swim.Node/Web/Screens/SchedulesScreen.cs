@@ -1,3 +1,4 @@
+using Swim.Node.Calls;
 using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
@@ -15,11 +16,13 @@ internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList
     public static async Task<SchedulesScreen> ReadAsync(Visit visit)
     {
         var (api, space) = (visit.Visitor.Schedules, visit.Namespace);
-        var list = await api.ListSchedulesAsync(new() { Namespace = space, PageSize = PageSize, PageToken = visit.Address["after"] })
+        var (search, after) = (visit.Address["q"].Trim(), visit.Address["after"]);
+        var list = await api.ListSchedulesAsync(new() { Namespace = space, PageSize = PageSize, PageToken = after, NameContains = search })
             .ConfigureAwait(false);
+        if (search.Length > 0 && !list.FilteredByName) throw ApiErrors.Invalid("Searching schedules needs a node of version 0.6 or later.");
         var lastRuns = new List<WorkflowSummary?>();
         // One after the other: a node gathers only so many lists at once.
-        foreach (var id in list.Schedules.Select(static schedule => schedule.LastWorkflowId))
+        foreach (var id in list.Schedules.Select(static one => one.LastRunId.Length > 0 ? one.LastRunId : one.LastWorkflowId))
             lastRuns.Add(id.Length == 0 ? null : await visit.SummaryAsync(id).ConfigureAwait(false));
         var screen = new SchedulesScreen(list, lastRuns);
         if (visit.Address["schedule"] is not [_, ..] name) return screen;

@@ -1,0 +1,80 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary>
+/// Maps a confirmation code of <c>swim bulk</c> back to the workflows of its preview, so that later matches neither invalidate the code nor
+/// are affected. A code is a hash of the action and the IDs, followed by their count.
+/// </summary>
+internal sealed class BulkPreviews(string action, Func<string, string?> environment)
+{
+    private const int HashDigits = 8;
+
+    private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
+
+    private readonly string? _directory = CacheOf(environment) is { } cache ? Path.Combine(cache, "swim", "previews") : null;
+
+    public string CodeOf(List<WorkflowSummary> list) => CodeOf(IdsOf(list));
+
+    public void Save(List<WorkflowSummary> list)
+    {
+        if (_directory is null || list.Count == 0) return;
+        try
+        {
+            var files = Directory.CreateDirectory(_directory).GetFiles();
+            foreach (var file in files.Where(static file => DateTime.UtcNow - file.LastWriteTimeUtc > Retention)) file.Delete();
+            File.WriteAllLines(Path.Combine(_directory, CodeOf(list)), IdsOf(list));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The code usually works without the file, such as in a read-only container.
+        }
+    }
+
+    /// <summary>Returns the matches that the preview listed, and the number of previewed workflows that no longer match.</summary>
+    public (List<WorkflowSummary> Confirmed, int Gone) Confirm(string code, List<WorkflowSummary> matches)
+    {
+        if (code.Length <= HashDigits || !code.All(char.IsAsciiHexDigit)
+            || !int.TryParse(code.AsSpan(HashDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var count))
+            throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. List it again without --confirm.");
+
+        // Without the file, the earliest matches are the best guess. The hash tells whether it is right.
+        var ids = Load(code) ?? IdsOf(matches.OrderBy(static one => Math.Max(one.CreatedUnixMs, one.FinishedUnixMs)).Take(count));
+        if (CodeOf(ids) != code)
+            throw new BadInputException(
+                "The list has changed or the code is for another action, so nothing was done. List it again without --confirm.");
+        var confirmed = matches.IntersectBy(ids, static one => one.WorkflowId).ToList();
+        return (confirmed, count - confirmed.Count);
+    }
+
+    private static string[] IdsOf(IEnumerable<WorkflowSummary> list) =>
+        [.. list.Select(static one => one.WorkflowId).Order(StringComparer.Ordinal)];
+
+    private static string? CacheOf(Func<string, string?> environment)
+    {
+        return Rooted("XDG_CACHE_HOME") ?? Rooted("LOCALAPPDATA") ?? (Rooted("HOME") is { } home ? Path.Combine(home, ".cache") : null);
+
+        string? Rooted(string variable) => environment(variable) is { } path && Path.IsPathFullyQualified(path) ? path : null;
+    }
+
+    private string CodeOf(string[] ids) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(action + string.Concat(ids))), 0, HashDigits / 2)
+        + ids.Length.ToString("x", CultureInfo.InvariantCulture);
+
+    private string[]? Load(string code)
+    {
+        try
+        {
+            return _directory is not null && File.ReadAllLines(Path.Combine(_directory, code)) is var ids && CodeOf(ids) == code
+                ? ids
+                : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
