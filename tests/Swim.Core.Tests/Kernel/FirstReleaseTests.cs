@@ -25,7 +25,7 @@ public sealed class FirstReleaseTests
         nameof(CellKind.OutputTail), nameof(CellKind.Displaced), nameof(CellKind.LevelRaised), nameof(CellKind.Plan),
         nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen",
         "Lineage", "Event", "PhaseEntered", "ConditionFalse", "EventUsed", "Reopened", "Paused", "Intervention", "AttemptPassed",
-        "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "Votes", "ClusterPaused",
+        "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "LastRun", "Votes", "ClusterPaused",
         "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "FirmEntry", "Term", "JournalEntry",
         "ForcedCancel", "ChildForked"];
 
@@ -50,6 +50,5 @@ public sealed class FirstReleaseTests
         .. PeerSamples.All().Select(static message => (message.GetType().Name, PeerCodec.Encode(message, level: 0))),
         .. CellSamples.All().Select(static cell => (cell.Key.Kind.ToString(), PeerCodec.Encode(PushOf(cell)))),
         .. PacketSamples.All().Select(static packet => ("Packet", packet)),
-        "LastRun",
     ];
 }
