@@ -107,6 +107,9 @@ public enum CellKind : byte
     /// <summary>Register, in the system bucket: the pause of a pool or handler. Subkey (hash of namespace, hash of name).</summary>
     PoolPaused = 0x23,
 
+    /// <summary>Register, of a schedule: its newest run, including manual runs.</summary>
+    LastRun = 0x24,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 
