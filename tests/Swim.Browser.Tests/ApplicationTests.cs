@@ -46,6 +46,31 @@ public sealed class ApplicationTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
+    public async Task A_pool_is_paused_and_resumed_under_a_rate_limit()
+    {
+        _mayFail.SetResult();
+        await using var app = await StartAsync();
+        await using var tab = await chromium.OpenAsync(app.Web.Urls.Single() + Outside);
+        await tab.Link("Workers").ClickAsync();
+        await tab["#pool-shop > td > a.button"].ClickAsync();
+        await tab.Page.GetByLabel("Reason").FillAsync(Markup);
+        await tab.Button("Pause").ClickAsync();
+        await tab.SeesAsync("#paused-shop", Markup);
+        await tab.AssertUsableAsync();
+
+        var run = await app.Client.StartAsync(TestApp.One("shop:import", "arguments: { file: a }"));
+        await tab.GoAsync($"?run={run.Id}");
+        await tab.SeesAsync("#sentence", "'shop' is paused");
+        await tab.Link("Resume").ClickAsync();
+        await tab.Page.GetByLabel("Rate limit").FillAsync("5/min");
+        await tab.Button("Resume").ClickAsync();
+
+        await tab.SeesAsync("#paused-shop", "shop is limited to 5/1m");
+        await tab.SeesAsync("#sentence", "t has failed with InvalidDataException");
+    }
+
+    [BrowserFact]
     public async Task A_task_that_waits_for_its_next_attempt_is_served_by_the_handlers_of_the_application()
     {
         _mayFail.SetResult();

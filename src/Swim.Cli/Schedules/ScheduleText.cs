@@ -41,8 +41,9 @@ internal static class ScheduleText
         if (one.SavedBy.Length > 0) yield return $"saved by {one.SavedBy}";
         if (one.LastTickUnixMs > 0) yield return $"last tick {Moment.Text(one.LastTickUnixMs)}; {one.Skipped} skipped so far";
         else if (one.Skipped > 0) yield return $"{one.Skipped} skipped so far";
-        if (one.LastRunId.Length > 0) yield return $"last run {one.LastRunId} at {Moment.Text(one.LastRunUnixMs)}";
+        if (one.LastRunId.Length > 0) yield return $"last run {one.LastRunId}";
         else if (one.LastWorkflowId.Length > 0) yield return $"last run {one.LastWorkflowId}";
+        if (one.LastRunUnixMs > 0) yield return $"last submitted {Moment.Text(one.LastRunUnixMs)}";
         if (one.BackfillLeft > 0) yield return $"backfill: {one.BackfillLeft} ticks left";
         if (one.Problem.Length > 0) yield return one.Problem;
         foreach (var tick in one.NextTicks) yield return $"next {tick}{WeekdayOf(tick)}";

@@ -79,7 +79,7 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
     // An unknown name is not an error, because a pool's workers may all be down during an incident.
     private IEnumerable<string> WarningsOf(PoolPause change, PoolPausesShown before, bool wasActive)
     {
-        var served = node.Pools.GroupsOn(static _ => true).SelectMany(static group => group.Tools.Append(group.Pool)).ToHashSet();
+        var served = node.Pools.GroupsOn(static _ => true).SelectMany(static group => group.Tools.Prepend(group.Pool)).ToHashSet();
         if ((change.IsActive || !wasActive) && !served.Contains(change.Name))
             yield return $"No connected worker serves '{change.Name}'. Names are case-sensitive.{NearestName.Suggest(change.Name, served)}";
         if (before.Acked < AckLevel.K) yield return "Only one node has stored the change. The others apply it when they are reachable.";

@@ -33,7 +33,7 @@ public sealed class ScheduleCommandTests : DevNodeTests
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (!(await ScheduleAsync("get", "s")).Out.Contains($"Waits for the end of {id}.", StringComparison.Ordinal))
             await Task.Delay(100, patience.Token);
-        Assert.Contains($"last run {id} at ", (await ScheduleAsync("get", "s")).Out, StringComparison.Ordinal);
+        Assert.Contains($"last run {id}", (await ScheduleAsync("get", "s")).Out, StringComparison.Ordinal);
     }
 
     [Fact]

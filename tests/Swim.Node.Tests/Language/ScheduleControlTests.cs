@@ -77,7 +77,7 @@ public sealed class ScheduleControlTests(TwoNodes nodes) : IDisposable
         await CreateAsync("s");
         var id = (await ScheduleAsync("trigger", "s")).Trim();
 
-        Assert.Contains($"last run {id} at ", await ScheduleAsync("get", "s"));
+        Assert.Contains($"last run {id}", await ScheduleAsync("get", "s"));
         Assert.Contains(id, await PageAsync("view=schedules"));
         string[] lists = [await PageAsync(""), await nodes.PrintAsync("list", "--wide", "--namespace", _space)];
         Assert.All(lists, list => Assert.Equal((true, false), (list.Contains(id), list.Contains("by-hand"))));
