@@ -27,6 +27,16 @@ public sealed class SwimWorkerOptions
     /// <remarks>A pool is a group of handlers whose names have the same prefix before the colon.</remarks>
     public int Slots { get; set; } = Math.Max(16, 4 * Environment.ProcessorCount);
 
+    /// <summary>
+    /// Gets or sets the maximum number of tasks that this process runs concurrently across all pools, from 1 to 10,000. The default,
+    /// <see langword="null"/>, sets no such limit.
+    /// </summary>
+    /// <remarks>
+    /// Each pool's slots still apply. Jobs over the limit stay queued, and can run on other instances. Workflow methods don't count toward
+    /// the limit, but the handlers that they call do. See docs/guide/concurrency.md.
+    /// </remarks>
+    public int? TotalSlots { get; set; }
+
     /// <summary>Gets the options of individual pools, which override <see cref="Slots"/>.</summary>
     public SwimPools Pools { get; } = new();
 
@@ -94,6 +104,7 @@ public sealed class SwimWorkerOptions
     internal IEnumerable<string> Validate()
     {
         if (Slots is < 1 or > 10_000) yield return $"{nameof(Slots)} ({Slots}) must be 1 to 10000.";
+        if (TotalSlots is < 1 or > 10_000) yield return $"{nameof(TotalSlots)} ({TotalSlots}) must be 1 to 10000, or null for no limit.";
         foreach (var fault in Pools.Validate()) yield return fault;
         if (DrainTimeout < TimeSpan.Zero || DrainTimeout > SwimClientOptions.TimeMax)
             yield return $"{nameof(DrainTimeout)} ({DrainTimeout}) must be from zero to one day.";

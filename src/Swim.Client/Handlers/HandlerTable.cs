@@ -72,6 +72,7 @@ internal sealed class HandlerTable
     {
         WorkerId = workerId,
         Tokens = { tokens },
+        TotalSlots = _options.TotalSlots ?? 0,
         Capabilities = { _options.Capabilities },
         Pools = { Names.GroupBy(WorkerTool.PoolOf).Select(PoolOf) },
     };
@@ -132,6 +133,8 @@ internal sealed class HandlerTable
     {
         Name = names.Key,
         Slots = _options.Pools.SlotsOf(names.Key) ?? _options.Slots,
+        // A decision takes a moment, and may be what cancels the step that holds the last slot.
+        ExemptFromTotal = names.All(name => this[name].Declared.IsWorkflow),
         Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) },
     };
 

@@ -65,4 +65,8 @@ internal static partial class WorkerLog
         "Attempt {Attempt} of {Tool} returned after its token was cancelled ({Reason}), so it can count as succeeded with its work "
         + "unfinished. A handler that stops early must throw")]
     public static partial void ReturnedAfterCancellation(ILogger log, int attempt, string tool, string reason);
+
+    [LoggerMessage(2160, LogLevel.Warning,
+        "TotalSlots has no effect, because node {Node} is too old to enforce it. Only the slots of each pool apply. Upgrade the node")]
+    public static partial void TotalSlotsIgnored(ILogger log, string node);
 }

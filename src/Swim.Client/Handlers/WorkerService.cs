@@ -146,6 +146,8 @@ internal sealed class WorkerService(
     {
         Volatile.Write(ref _heard, Stopwatch.GetTimestamp());
         if (message.Ping is { } ping) Volatile.Write(ref _leaseMs, ping.LeaseMs);
+        if (message.Ping is { SupportsTotalSlots: false } && state.Ping is null && options.Value.TotalSlots is not null)
+            WorkerLog.TotalSlotsIgnored(state.Log, message.Ping.Node);
         state.OnMessage(message);
     }
 

@@ -34,6 +34,7 @@ internal sealed partial class WorkerSettingWarnings(
         _ when string.IsNullOrWhiteSpace(setting.Value) && !setting.GetChildren().Any() => true,
         "POOLS" or "JSON" => true,
         "SLOTS" => Holds<int>(setting, worker.Slots),
+        "TOTALSLOTS" => Holds(setting, worker.TotalSlots),
         "DRAINTIMEOUT" => Holds<TimeSpan>(setting, worker.DrainTimeout),
         "PLATFORMSTOPTIMEOUT" => Holds(setting, worker.PlatformStopTimeout),
         "HEALTHFAILURESTATUS" => Enum.TryParse<HealthStatus>(setting.Value, true, out var status) && status == worker.HealthFailureStatus,

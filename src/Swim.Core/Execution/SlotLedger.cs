@@ -88,12 +88,24 @@ public sealed class SlotLedger(int slots)
     /// <summary>The same where slots come and go: so many are <paramref name="idle"/> now.</summary>
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> GrantOf(int idle)
     {
-        if (IsClosed) return Tell(recall: true, spare: 0, null);
-        var free = idle - (int)Math.Min(slots, Outstanding);
+        var free = IsClosed ? 0 : idle - (int)Math.Min(slots, Outstanding);
         for (; free > 0 && (ServeNeed() ?? ServeWish()) is { } next; free--) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
-        var (first, spare) = (FirstInNeed(), (long)free);
+        return Report(free, allowsReserve: true);
+    }
+
+    /// <summary>Grants one slot to the planner whose task comes first. <see cref="Report"/> returns the message for it.</summary>
+    internal void GrantOne()
+    {
+        if (ServeNeed() is { } next) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
+    }
+
+    /// <summary>Returns what to tell each planner. If no reserve is allowed, unused credits are recalled even if no task waits.</summary>
+    internal IEnumerable<(NodeId Planner, CreditGrant Grant)> Report(long free, bool allowsReserve)
+    {
+        if (IsClosed) return Tell(recall: true, spare: 0, null);
+        var (first, spare) = (FirstInNeed(), free);
         for (var at = 0; at < _accounts.Count; at++) spare += _accounts.GetValueAtIndex(at).Surplus;
-        return Tell(recall: first is not null, spare, first is { IsSlow: false } ? first.Bids.Order.Priority : null);
+        return Tell(recall: first is not null || !allowsReserve, spare, first is { IsSlow: false } ? first.Bids.Order.Priority : null);
     }
 
     /// <summary>Grants nothing from now on and asks for all credits back, or grants again.</summary>

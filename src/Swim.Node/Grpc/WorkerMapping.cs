@@ -22,7 +22,10 @@ internal static class WorkerMapping
 
     public static WorkerHello FromProto(V1.WorkerHello hello) =>
         new(hello.WorkerId, [.. hello.Pools.Take(HelloRules.PoolsMax + 1).Select(FromProto)],
-            hello.Capabilities, [.. hello.Tokens.Select(TokenOf)]);
+            hello.Capabilities, [.. hello.Tokens.Select(TokenOf)])
+        {
+            TotalSlots = hello.TotalSlots,
+        };
 
     /// <summary>Null for what a later version may add.</summary>
     public static WorkerInput? FromProto(V1.WorkerMessage message)
@@ -47,8 +50,7 @@ internal static class WorkerMapping
 
     public static V1.NodeMessage ToProto(WorkerOutput output, string node) => output switch
     {
-        PingWorker ping =>
-            new() { Ping = new() { LeaseMs = (long)WorkerTiming.Lease.TotalMilliseconds, Node = node, Drained = ping.IsDrained } },
+        PingWorker ping => new() { Ping = PingOf(ping, node) },
         AssignToWorker assign => new() { Token = assign.Token, Assignment = ToProto(assign) },
         CancelAtWorker cancel => new() { Token = cancel.Token, Cancel = cancel.Reason },
         ReleaseWorker release => new() { Token = release.Token, Release = true },
@@ -73,6 +75,9 @@ internal static class WorkerMapping
             group.Tools.Where(tool => group.SchemaOf(tool).Length > 0).ToDictionary(static tool => tool.Split(':')[^1], group.SchemaOf),
         },
     };
+
+    private static V1.WorkerPing PingOf(PingWorker ping, string node) =>
+        new() { LeaseMs = (long)WorkerTiming.Lease.TotalMilliseconds, Node = node, Drained = ping.IsDrained, SupportsTotalSlots = true };
 
     private static V1.Assignment ToProto(AssignToWorker assign)
     {
@@ -107,7 +112,10 @@ internal static class WorkerMapping
         {
             Schema = task.InputSchemaJson,
             Version = task.Version,
-        })]);
+        })])
+        {
+            IsExemptFromTotal = pool.ExemptFromTotal,
+        };
 
     private static ResultInput EndOf(string token, ToolOutcome outcome) => new(
         token, outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.OutputJson, outcome.Failure ?? TaskFailure.None);

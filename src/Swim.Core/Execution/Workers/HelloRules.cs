@@ -29,6 +29,7 @@ public static class HelloRules
         if (hello.Pools.Count is 0 or > PoolsMax) yield return $"A worker must serve 1 to {PoolsMax} pools.";
         if (hello.Pools.DistinctBy(static pool => pool.Pool).Count() < hello.Pools.Count) yield return "A pool is named twice.";
         if (hello.Pools.Sum(static pool => pool.Handlers.Count) > HandlersMax) yield return $"A worker can have {HandlersMax} tasks.";
+        if (hello.TotalSlots is < 0 or > SlotsMax) yield return $"total_slots must be 1 to {SlotsMax}, or 0 for no limit.";
         if (hello.Tokens.Count > TokensMax) yield return $"A worker can bring {TokensMax} attempts along.";
         if (hello.Capabilities.Count > WorkerTool.CapabilitiesMax || !hello.Capabilities.All(WorkerTool.IsName))
             yield return $"A worker can have {WorkerTool.CapabilitiesMax} capabilities, each of {WorkerTool.NameRule}.";

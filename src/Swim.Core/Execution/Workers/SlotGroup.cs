@@ -5,7 +5,7 @@ using Swim.Core.Pools;
 namespace Swim.Core.Execution.Workers;
 
 /// <summary>The slots of workers that serve a pool alike: which are idle, and to which planners they are promised.</summary>
-internal sealed class SlotGroup(WorkerGroup kind, Action onTripped)
+internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
 {
     private static readonly Comparer<WorkerSlots> LeastBusy =
         Comparer<WorkerSlots>.Create(static (one, other) => (one.Busy, one.Turn).CompareTo((other.Busy, other.Turn)));
@@ -20,6 +20,12 @@ internal sealed class SlotGroup(WorkerGroup kind, Action onTripped)
     /// <summary>What its workers have in common.</summary>
     public WorkerGroup Kind => kind;
 
+    /// <summary>A string that is equal for the workers that belong in this group.</summary>
+    public string Key => key;
+
+    /// <summary>The limit that the group's only worker has across its pools, or null if there is none.</summary>
+    public SharedSlots? Shared { get; set; }
+
     public SlotLedger Ledger { get; } = new(MemberMeta.SlotsMax);
 
     /// <summary>Of those that are connected.</summary>
@@ -29,7 +35,7 @@ internal sealed class SlotGroup(WorkerGroup kind, Action onTripped)
     public long LeftTicks { get; set; }
 
     /// <summary>Who gets the next task; null where all are busy.</summary>
-    public WorkerSlots? Next => _withRoom.Min;
+    public WorkerSlots? Next => Shared is { IsFull: true } ? null : _withRoom.Min;
 
     public WorkerGroup Describe() =>
         kind with
@@ -68,7 +74,8 @@ internal sealed class SlotGroup(WorkerGroup kind, Action onTripped)
     /// <summary>Promises idle slots to the planners that want them.</summary>
     public void Grant(ExecutorCall call)
     {
-        if (call.Ungranted is null) call.Grant(Ledger.GrantOf(_idle), kind.Number);
+        if (call.Ungranted is null && Shared is not null) Shared.Grant(call);
+        else if (call.Ungranted is null) call.Grant(Ledger.GrantOf(_idle), kind.Number);
         else if (!_isUngranted) call.Ungranted.Add(this);
         _isUngranted = call.Ungranted is not null;
     }

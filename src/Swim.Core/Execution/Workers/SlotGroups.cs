@@ -34,14 +34,18 @@ internal sealed class SlotGroups
     public bool TryJoin(Worker worker, WorkerHello hello)
     {
         Version++;
+        var total = hello.TotalSlots > 0 ? new SharedSlots(hello.TotalSlots) : null;
         foreach (var pool in hello.Pools)
         {
-            if (Open(KindOf(pool, hello)) is not { } group) return false;
+            var shared = pool.IsExemptFromTotal ? null : total;
+            if (Open(KindOf(pool, hello), shared is null ? "" : worker.Id) is not { } group) return false;
             group.WorkerIds.Add(worker.Id);
-            worker.Slots.Add(new WorkerSlots(worker, group, pool)
+            var usable = shared is null ? pool : pool with { Slots = Math.Min(pool.Slots, hello.TotalSlots) };
+            worker.Slots.Add(new WorkerSlots(worker, group, usable)
             {
                 Breaker = HasBreakers ? new(BreakerRule.Default, static _ => { }) : null,
             });
+            shared?.Add(worker.Slots[^1]);
         }
 
         return true;
@@ -90,14 +94,15 @@ internal sealed class SlotGroups
         $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}{string.Join(' ', kind.Versions)}/"
         + $"{string.Join('\0', kind.Schemas)}";
 
-    private SlotGroup? Open(WorkerGroup kind)
+    // A credit names only a group, so a worker whose credits count toward a total needs groups of its own.
+    private SlotGroup? Open(WorkerGroup kind, string onlyWorker)
     {
-        var key = KeyOf(kind);
+        var key = onlyWorker.Length == 0 ? KeyOf(kind) : $"\n{onlyWorker}\n{KeyOf(kind)}";
         if (_byKind.TryGetValue(key, out var group)) return group;
         if (!HasRoom(key)) RemoveEmpty(static _ => true);
         if (!HasRoom(key)) return null;
         _length += key.Length;
-        group = new SlotGroup(kind with { Number = ++_lastNumber }, () => Version++);
+        group = new SlotGroup(kind with { Number = ++_lastNumber }, key, () => Version++);
         return _byKind[key] = _byNumber[_lastNumber] = group;
     }
 
@@ -107,10 +112,9 @@ internal sealed class SlotGroups
     {
         foreach (var group in All.Where(group => group.WorkerIds.Count == 0 && isDue(group)).ToList())
         {
-            var key = KeyOf(group.Kind);
-            _byKind.Remove(key);
+            _byKind.Remove(group.Key);
             _byNumber.Remove(group.Kind.Number);
-            _length -= key.Length;
+            _length -= group.Key.Length;
             Version++;
         }
     }

@@ -21,7 +21,11 @@ public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeou
 }
 
 /// <summary>What a worker serves of one pool, and how many tasks of it at once.</summary>
-public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOffer> Handlers);
+public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOffer> Handlers)
+{
+    /// <summary>True if its tasks don't count toward <see cref="WorkerHello.TotalSlots"/>.</summary>
+    internal bool IsExemptFromTotal { get; init; }
+}
 
 /// <summary>The first message.</summary>
 /// <param name="Id">The same on all connections of one worker, and no other's.</param>
@@ -37,6 +41,9 @@ public sealed record WorkerHello(
 
     /// <summary>True for a process of one of the node's elastic pools.</summary>
     public bool IsSupervised { get; init; }
+
+    /// <summary>How many tasks the worker runs at once across its pools, or 0 for no limit.</summary>
+    internal int TotalSlots { get; init; }
 }
 
 /// <summary>The answer to a ping.</summary>

@@ -1,0 +1,49 @@
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>
+/// Divides a worker's total slots among its pools. Running attempts and unspent credits both count, so a task over the limit stays in its
+/// planner's queue, where any other worker can get it. The worker must be the only one in each of these pools' groups.
+/// </summary>
+internal sealed class SharedSlots(int count)
+{
+    // The pool that was served least recently comes first, and wins a tie.
+    private readonly List<WorkerSlots> _pools = [];
+
+    // A preemption would be wasted if the slot that it frees went to another pool.
+    private readonly HashSet<WorkerSlots> _preempting = [];
+
+    public bool IsFull => _pools.Sum(static pool => pool.Busy) >= count;
+
+    public void Add(WorkerSlots pool)
+    {
+        _pools.Add(pool);
+        pool.Group.Shared = this;
+    }
+
+    /// <summary>Grants each free slot to the waiting pool that holds the fewest.</summary>
+    public void Grant(ExecutorCall call)
+    {
+        var free = count - _pools.Sum(HeldBy);
+        for (; free > 0 && NextToServe() is { } next; free--)
+        {
+            next.Group.Ledger.GrantOne();
+            _preempting.Remove(next);
+            _pools.Remove(next);
+            _pools.Add(next);
+        }
+
+        foreach (var pool in _pools)
+        {
+            if (pool.Group.Ledger.Preemptibles.Load.IsPreempting) _preempting.Add(pool);
+            call.Grant(pool.Group.Ledger.Report(Math.Min(free, RoomIn(pool)), allowsReserve: false), pool.Group.Kind.Number);
+        }
+    }
+
+    private static long HeldBy(WorkerSlots pool) => pool.Busy + pool.Group.Ledger.Outstanding;
+
+    private static long RoomIn(WorkerSlots pool) => pool.Idle - pool.Group.Ledger.Outstanding;
+
+    private WorkerSlots? NextToServe() => _pools
+        .Where(static pool => pool.Group.Ledger is { IsClosed: false, Unmet: > 0 } && RoomIn(pool) > 0)
+        .MinBy(pool => _preempting.Contains(pool) ? -1 : HeldBy(pool));
+}
