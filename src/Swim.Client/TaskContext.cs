@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -58,6 +59,16 @@ public sealed class TaskContext
     /// <summary>Gets the name or alias by which the handler was called, such as <c>mail:welcome</c>.</summary>
     public string HandlerName { get; init; } = "";
 
+    /// <summary>Gets the handler's class, or <see langword="null"/> if the handler is a delegate.</summary>
+    /// <remarks>
+    /// For a handler that is registered through an interface, this is the class that the interface resolved to at startup. If the service
+    /// can't be created without your middleware, it is the interface itself.
+    /// </remarks>
+    public Type? HandlerType { get; init; }
+
+    /// <summary>Gets the method of <see cref="HandlerType"/> that runs, or <see langword="null"/> if the handler is a delegate.</summary>
+    public MethodInfo? HandlerMethod { get; init; }
+
     /// <summary>
     /// Gets the headers of the current job or workflow. A workflow passes its headers to all of its steps, child workflows and
     /// compensations.
@@ -79,6 +90,22 @@ public sealed class TaskContext
     /// after a manual retry.
     /// </summary>
     public int Attempt { get; init; } = 1;
+
+    /// <summary>Gets a value indicating whether the task has no retries left, so that it fails permanently if this attempt fails.</summary>
+    /// <remarks>
+    /// Snoozed and interrupted attempts don't count toward the retry limit, so the value can be <see langword="true"/> more than once. If
+    /// a node that handles the attempt is too old to tell, the value is <see langword="false"/>, and reading it logs a warning.
+    /// </remarks>
+    public bool IsLastAttempt
+    {
+        get
+        {
+            if (IsLastAttemptUnknown) WorkerLog.LastAttemptUnknown(Logger, HandlerName);
+            return field;
+        }
+
+        init;
+    }
 
     /// <summary>Gets an idempotency key that is the same for every attempt of the task.</summary>
     /// <remarks>
@@ -107,6 +134,8 @@ public sealed class TaskContext
 
     /// <summary>Gets a value indicating whether this is a failure report, or was enqueued by one directly or indirectly.</summary>
     internal bool IsPartOfReport { get; init; }
+
+    internal bool IsLastAttemptUnknown { get; init; }
 
     internal string TraceParent { get; init; } = "";
 

@@ -69,4 +69,8 @@ internal static partial class WorkerLog
     [LoggerMessage(2160, LogLevel.Warning,
         "TotalSlots has no effect, because node {Node} is too old to enforce it. Only the slots of each pool apply. Upgrade the node")]
     public static partial void TotalSlotsIgnored(ILogger log, string node);
+
+    [LoggerMessage(2161, LogLevel.Warning,
+        "IsLastAttempt is false for this attempt of {Tool}, because a node is too old to tell whether retries are left. Upgrade all nodes")]
+    public static partial void LastAttemptUnknown(ILogger log, string tool);
 }

@@ -266,6 +266,10 @@ public sealed partial class WorkflowCells
     /// <summary>Counts the attempts of a task that have ended with a snooze within a generation.</summary>
     internal int SnoozesOf(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
 
+    /// <summary>Counts the attempts that count toward the retry limit.</summary>
+    internal int FailuresOf(int task, int generation) =>
+        MayHave(CellKind.AttemptEnd) ? EndsOf(task, generation).Count(static ended => !ended.End.Lost && !ended.End.IsSnooze) : 0;
+
     /// <summary>True if the attempt that the status names has ended with a snooze.</summary>
     internal bool IsSnoozed(int task, TaskStatus status) =>
         Find(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, status.Detail.Executor)) is { } end

@@ -97,8 +97,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
 
     private static TimeSpan? RetryWaitOf(WorkflowCells cells, TaskDefinition task, AttemptEnded report)
     {
-        var failures = cells.EndsOf(task.Index, report.Attempt.Generation)
-            .Count(static ended => !ended.End.Lost && !ended.End.IsSnooze);
+        var failures = cells.FailuresOf(task.Index, report.Attempt.Generation);
         var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
         if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Run!.Stops(task)) return null;
         if (task.Retry.IsFinal(report.Outcome.Failure.Code)) return null;

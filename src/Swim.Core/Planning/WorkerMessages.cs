@@ -16,6 +16,16 @@ public sealed record WorkerTerms(long Group, string Capabilities, string Namespa
 
     /// <summary>What a workflow method is asked. It is null for a handler.</summary>
     internal DecisionRequest? Decide { get; init; }
+
+    /// <summary>This attempt's number among those that count toward the retry limit, from 1. It is 0 if the planner is too old.</summary>
+    internal int CountedAttempt { get; init; }
+
+    /// <summary>The task's retry limit, or 0 if the handler's limit applies, which only the executor knows.</summary>
+    internal int MaxAttempts { get; init; }
+
+    /// <summary>Returns whether a failure of this attempt reaches the retry limit, or null if that is unknown.</summary>
+    internal bool? IsLastAttempt(int handlerAttempts) =>
+        CountedAttempt == 0 ? null : Decide is null && CountedAttempt >= (MaxAttempts > 0 ? MaxAttempts : handlerAttempts);
 }
 
 /// <summary>An attempt that a worker runs, and how far it is.</summary>

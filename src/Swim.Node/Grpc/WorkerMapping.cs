@@ -100,6 +100,7 @@ internal static class WorkerMapping
             LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
             Decide = terms.Decide is { } decide ? JournalMapping.ToProto(decide) : null,
         };
+        if (assign.IsLastAttempt is { } isLast) assignment.LastAttempt = isLast;
         JobMapping.AddHeaders(assignment.Headers, terms.Headers);
         return assignment;
     }

@@ -29,6 +29,9 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMa
     /// <summary>The class of the object that the method is called on.</summary>
     public Type Class => method.IsStatic || owner.IsRemote ? owner.Type : services.Noted(owner.Type) ?? owner.Type;
 
+    /// <summary>The method of <see cref="Class"/> that runs. It is cached, so read it only after startup has found that class.</summary>
+    public MethodInfo Implementation => field ??= MethodDispatch.On(Class, method);
+
     /// <summary>The attributes that apply to the method of <see cref="Class"/>, the nearest first.</summary>
     public List<TaskMark> AllMarks => TaskMark.AllOf(Class, MethodDispatch.On(Class, method));
 

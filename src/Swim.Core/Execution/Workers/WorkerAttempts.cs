@@ -34,7 +34,10 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         attempt.LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs;
         Seat(attempt, slots);
         slots.Group.Ledger.Preemptibles.Add(dispatch);
-        call.Outbox.Add(new AssignToWorker(slots.Worker.Connection, attempt.Token, dispatch, timeout));
+        call.Outbox.Add(new AssignToWorker(slots.Worker.Connection, attempt.Token, dispatch, timeout)
+        {
+            IsLastAttempt = dispatch.ForWorker!.IsLastAttempt(attempt.Handler.Attempts),
+        });
     }
 
     /// <summary>Takes over what a worker brings along. Whether an attempt still counts, its planner says.</summary>

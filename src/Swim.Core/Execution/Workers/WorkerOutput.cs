@@ -11,7 +11,11 @@ public abstract record WorkerOutput(long Connection) : Output;
 public sealed record PingWorker(long Connection, bool IsDrained = false) : WorkerOutput(Connection);
 
 /// <summary>Run this attempt, for so long at most.</summary>
-public sealed record AssignToWorker(long Connection, string Token, Dispatch Dispatch, TimeSpan Timeout) : WorkerOutput(Connection);
+public sealed record AssignToWorker(long Connection, string Token, Dispatch Dispatch, TimeSpan Timeout) : WorkerOutput(Connection)
+{
+    /// <summary>True if a failure won't be retried, or null if the planner is too old to say.</summary>
+    internal bool? IsLastAttempt { get; init; }
+}
 
 /// <summary>Stop this attempt, and report its end. The reason is an error code.</summary>
 public sealed record CancelAtWorker(long Connection, string Token, string Reason) : WorkerOutput(Connection);

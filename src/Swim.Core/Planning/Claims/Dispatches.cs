@@ -41,6 +41,8 @@ internal static class Dispatches
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default)
         {
             Headers = cells.Headers,
+            CountedAttempt = cells.FailuresOf(task.Index, attempt.Generation) + 1,
+            MaxAttempts = task.Retry.MaxAttempts,
         };
     }
 

@@ -71,6 +71,18 @@ internal static class DispatchCodec
                 static (ref to, dispatch) => to.WriteOptional(dispatch.ForWorker!.Decide, DecisionRequest.Write),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { Decide = from.ReadOptional(DecisionRequest.Read) } })
+            .Then(
+                LanguageLevel.OfJobControl,
+                static dispatch => dispatch.ForWorker!.CountedAttempt > 0,
+                static (ref to, dispatch) => to.Write(dispatch.ForWorker!.CountedAttempt),
+                static (ref from, dispatch) =>
+                    dispatch with { ForWorker = dispatch.ForWorker! with { CountedAttempt = (int)from.ReadCount(int.MaxValue) } })
+            .Then(
+                LanguageLevel.OfJobControl,
+                static dispatch => dispatch.ForWorker!.MaxAttempts > 0,
+                static (ref to, dispatch) => to.Write(dispatch.ForWorker!.MaxAttempts),
+                static (ref from, dispatch) =>
+                    dispatch with { ForWorker = dispatch.ForWorker! with { MaxAttempts = (int)from.ReadCount(int.MaxValue) } })
             .OnlyIf(0, static dispatch => dispatch.ForWorker is not null));
 
         table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, leastTicks: 1))
