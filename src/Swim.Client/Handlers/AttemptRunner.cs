@@ -183,6 +183,12 @@ internal sealed class AttemptRunner(
     {
         var handler = handlers[task.Tool];
         var inputs = new ArgumentReader(handler, task, _json).Read(_ignored);
+        for (var at = 0; at < inputs.Length; at++)
+        {
+            if (inputs[at] is JobFailure failure)
+                inputs[at] = failure.WithSource(FailureArguments.InCluster(scopes, task.Namespace, failure.Id, _json));
+        }
+
         var output = await handler.CallAsync(inputs, context).ConfigureAwait(false);
         return output is ITaskResult result
             ? await EndOfAsync(task, result, context).ConfigureAwait(false)
