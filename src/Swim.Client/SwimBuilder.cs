@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -77,6 +78,37 @@ public sealed class SwimBuilder
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(suffix);
         return Add(new HandlerClass(typeof(T), suffix));
+    }
+
+    /// <summary>Registers all handlers and workflow methods in an assembly.</summary>
+    /// <remarks>
+    /// This method finds public and non-public classes, including static classes. It skips abstract classes, open generic classes, and
+    /// classes that you register individually. If a class's handlers are declared by an interface that is a registered service, they run
+    /// through that service. See docs/guide/handlers.md.
+    /// </remarks>
+    /// <param name="assembly">The assembly to search.</param>
+    /// <param name="filter">A function that returns whether to include a class, or <see langword="null"/> to include all classes.</param>
+    /// <returns>The same builder, so that you can chain calls.</returns>
+    /// <exception cref="ArgumentException">No included class has a handler or a workflow method.</exception>
+    /// <example>
+    /// <code>
+    /// builder.Services.AddSwimNode().AddTasksFromAssembly(typeof(Mailer).Assembly);
+    /// </code>
+    /// </example>
+    [RequiresUnreferencedCode("Trimming can remove classes that only this search finds. Instead, call AddTasks and AddWorkflows.")]
+    public SwimBuilder AddTasksFromAssembly(Assembly assembly, Func<Type, bool>? filter = null)
+    {
+        ArgumentNullException.ThrowIfNull(assembly);
+        var scan = new AssemblyScan(assembly, filter ?? (static _ => true));
+        if (scan.IsEmpty)
+        {
+            throw new ArgumentException(
+                $"No class in {assembly.GetName().Name}{(filter is null ? "" : " that passes the filter")} has a [SwimTask] or "
+                + "[SwimWorkflow] method. Pass the assembly that implements your handlers.", nameof(assembly));
+        }
+
+        scan.AddTo(Services);
+        return this;
     }
 
     /// <summary>Registers the methods of a class that have a <see cref="SwimWorkflowAttribute"/> as workflow methods.</summary>

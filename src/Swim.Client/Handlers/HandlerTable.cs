@@ -38,7 +38,8 @@ internal sealed class HandlerTable
         Middleware = [.. program.GetServices<Middleware>()];
         Json = ValueJson.Complete(_options.Json);
 
-        var byRemote = classes.Distinct().ToLookup(static one => one.IsRemote);
+        var scanned = program.GetServices<AssemblyScan>().SelectMany(scan => scan.Resolve(classes, _container));
+        var byRemote = classes.Concat(scanned).Distinct().ToLookup(static one => one.IsRemote);
         _classes = [.. byRemote[false]];
         var served = Served([.. _classes.SelectMany(one => one.Handlers(_services)).Select(static one => one.ToHandler()), .. lambdas]);
         var remote = byRemote[true].SelectMany(one => one.Handlers(_services));

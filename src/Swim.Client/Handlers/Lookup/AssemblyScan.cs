@@ -1,0 +1,71 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Swim.Client.Handlers.Lookup;
+
+/// <summary>
+/// The classes of an assembly that have handlers or workflow methods. How they are served is decided only once all services are known, so
+/// that the order of registrations doesn't matter.
+/// </summary>
+internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
+{
+    private const BindingFlags Declared =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
+
+    private readonly List<HandlerClass> _classes =
+    [
+        .. assembly.GetTypes().Where(IsConcreteOrStatic).Where(filter).Where(HasAttributes)
+            .SelectMany(static type => new HandlerClass[] { new(type), new(type) { IsOfWorkflows = true } })
+            .Where(static found => NamesOf(found).Count > 0),
+    ];
+
+    public bool IsEmpty => _classes.Count == 0;
+
+    public void AddTo(IServiceCollection services)
+    {
+        services.AddSingleton(this);
+        foreach (var type in _classes.Where(static one => !one.IsOfWorkflows && !one.Type.IsAbstract).Select(static one => one.Type))
+        {
+            // The application may create such a class only in its interface's factory. A type registration would fail ValidateOnBuild.
+            if (ContractsOf(type).Any()) services.TryAddScoped(type, scope => ActivatorUtilities.CreateInstance(scope, type));
+            else services.TryAddScoped(type);
+        }
+    }
+
+    /// <summary>Returns what to serve besides the types that the application has <paramref name="registered"/> individually.</summary>
+    public IEnumerable<HandlerClass> Resolve(IEnumerable<HandlerClass> registered, IServiceProviderIsService? container)
+    {
+        return _classes.Where(found => !IsRegistered(found)).SelectMany(ServicesOf).Where(service => !IsRegistered(service));
+
+        bool IsRegistered(HandlerClass found) =>
+            registered.Any(other => other.Type == found.Type && (other.IsRemote || other.IsOfWorkflows == found.IsOfWorkflows));
+
+        // Serving the class instead of its interface would bypass the decorators, factory and lifetime that the application has chosen.
+        IEnumerable<HandlerClass> ServicesOf(HandlerClass found)
+        {
+            if (found.IsOfWorkflows) return [found];
+            var contracts = ContractsOf(found.Type).Where(one => IsRegistered(one) || container?.IsService(one.Type) == true)
+                .OrderByDescending(IsRegistered).ThenByDescending(static one => NamesOf(one).Count).ToList();
+            var services = NamesOf(found).ConvertAll(name => contracts.Find(one => NamesOf(one).Contains(name)) ?? found);
+            return services.Contains(found) ? [found] : services;
+        }
+    }
+
+    private static bool IsConcreteOrStatic(Type type) =>
+        type is { IsClass: true, ContainsGenericParameters: false } and ({ IsAbstract: false } or { IsSealed: true });
+
+    private static bool HasAttributes(Type type) => Ancestry(type).Any(static one => one.GetMethods(Declared).Any(TaskMark.IsOn));
+
+    private static List<string> NamesOf(HandlerClass type) =>
+        [.. type.Handlers(new ServiceClasses(null)).Where(static one => !one.IsForeign).Select(static one => one.Declared.Name)];
+
+    private static IEnumerable<HandlerClass> ContractsOf(Type type) =>
+        Ancestry(type).Where(one => one != type && one.IsAbstract && HasAttributes(one)).Select(static one => new HandlerClass(one));
+
+    private static IEnumerable<Type> Ancestry(Type type)
+    {
+        for (var next = type; next is not null && next != typeof(object); next = next.BaseType) yield return next;
+        foreach (var contract in type.GetInterfaces()) yield return contract;
+    }
+}
