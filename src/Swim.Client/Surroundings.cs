@@ -57,6 +57,9 @@ internal interface ILocalNodes
     /// <summary>What to say in place of the usual advice where no server answers; null for nothing.</summary>
     string? WhyNoneAnswers { get; }
 
+    /// <summary>The schedule changes that wait for startup, or null if these nodes start on demand.</summary>
+    Jobs.EarlySchedules? EarlySchedules => null;
+
     /// <summary>
     /// Calls that server without a socket, until the client is <paramref name="closed"/>. Null where a client with these options has to
     /// connect.

@@ -9,7 +9,10 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Jobs;
 
 /// <summary>Provides extension methods that create, replace and delete recurring jobs at run time.</summary>
-/// <remarks>To declare a fixed schedule at startup, use <see cref="ScheduleCalls"/>. See docs/guide/schedules.md.</remarks>
+/// <remarks>
+/// If the application's own node hasn't started and no other node responds, the changes are saved at startup. To declare a fixed schedule,
+/// use <see cref="ScheduleCalls"/>. See docs/guide/schedules.md.
+/// </remarks>
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, as those of AddSchedule do.")]
 public static class RunTimeSchedules
 {
@@ -25,7 +28,7 @@ public static class RunTimeSchedules
     /// <param name="call">A lambda that calls the handler with the job's arguments.</param>
     /// <param name="options">The schedule options, or <see langword="null"/> to use the defaults.</param>
     /// <param name="cancel">A token to cancel the call.</param>
-    /// <returns>The stored schedule.</returns>
+    /// <returns>The stored schedule, or only its name, cron expression and time zone if it will be saved at startup.</returns>
     /// <exception cref="ArgumentException">The name, the lambda or an option is invalid.</exception>
     /// <exception cref="SwimException">
     /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the cron expression, time zone or another setting was
@@ -66,7 +69,7 @@ public static class RunTimeSchedules
     /// <param name="input">The input to pass to the flow.</param>
     /// <param name="options">The schedule options, or <see langword="null"/> to use the defaults.</param>
     /// <param name="cancel">A token to cancel the call.</param>
-    /// <returns>The stored schedule.</returns>
+    /// <returns>The stored schedule, or only its name, cron expression and time zone if it will be saved at startup.</returns>
     /// <exception cref="ArgumentException">
     /// The name or an option is invalid, or <paramref name="options"/> sets <c>Attempts</c>, <c>Backoff</c> or <c>MaxBackoff</c>, which
     /// apply only to jobs.
@@ -85,7 +88,9 @@ public static class RunTimeSchedules
     /// <param name="name">The schedule name.</param>
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>
     /// <param name="cancel">A token to cancel the call.</param>
-    /// <returns><see langword="true"/> if the schedule was deleted; <see langword="false"/> if it didn't exist.</returns>
+    /// <returns>
+    /// <see langword="true"/> if the schedule was deleted; <see langword="false"/> if it didn't exist, or will be deleted at startup.
+    /// </returns>
     /// <exception cref="ArgumentException"><paramref name="name"/> isn't a valid schedule name.</exception>
     /// <exception cref="SwimException">
     /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), or the cluster is unavailable.
@@ -95,9 +100,8 @@ public static class RunTimeSchedules
     {
         ArgumentNullException.ThrowIfNull(client);
         var named = Named(name, @namespace);
-        if (await FindUndeclaredAsync(client, named, cancel).ConfigureAwait(false) is null) return false;
-        await client.DeleteScheduleAsync(named, cancel).ConfigureAwait(false);
-        return true;
+        var change = new ScheduleChange(name, null, later => RemoveAsync(client, named, later));
+        return await CallOrHoldAsync(client, () => RemoveAsync(client, named, cancel), change, cancel).ConfigureAwait(false);
     }
 
     internal static async Task<Schedule> SetAsync(
@@ -111,6 +115,38 @@ public static class RunTimeSchedules
         if (request.Labels.ContainsKey(DeclaredSchedules.Label))
             throw new ArgumentException($"The label '{DeclaredSchedules.Label}' marks the schedules of AddSchedule. Choose another label.");
         client.Surroundings.Hooks.Apply(request, client.Handlers, scope, schedule.Headers);
+        var change = new ScheduleChange(
+            named.Name, request, later => SaveAsync(client, schedule, Rebind(client, schedule, request), later));
+        return await CallOrHoldAsync(client, () => SaveAsync(client, schedule, request, cancel), change, cancel).ConfigureAwait(false)
+            ?? new Schedule { Name = request.Name, Cron = request.Cron, TimeZone = request.TimeZone };
+    }
+
+    private static async Task<T?> CallOrHoldAsync<T>(
+        SwimClient client, Func<Task<T>> callAsync, ScheduleChange change, CancellationToken cancel) =>
+        client.Surroundings.Nodes?.EarlySchedules is { } early
+            ? await early.CallOrHoldAsync(callAsync, change, cancel).ConfigureAwait(false)
+            : await callAsync().ConfigureAwait(false);
+
+    // The settings on the class behind an interface are known only after startup. The new document may not fit the stored arguments if
+    // the caller has modified one of those objects since.
+    private static CreateScheduleRequest Rebind(SwimClient client, ScheduleInCode schedule, CreateScheduleRequest request)
+    {
+        if (schedule.Call is null) return request;
+        var current = schedule.Write!(client.Json.ForHandlers, client.Handlers);
+        return current.InputJson == request.InputJson ? new(request) { Document = current.Document } : request;
+    }
+
+    private static async Task<bool> RemoveAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
+    {
+        if (await FindUndeclaredAsync(client, named, cancel).ConfigureAwait(false) is null) return false;
+        await client.DeleteScheduleAsync(named, cancel).ConfigureAwait(false);
+        return true;
+    }
+
+    private static async Task<Schedule> SaveAsync(
+        SwimClient client, ScheduleInCode schedule, CreateScheduleRequest request, CancellationToken cancel)
+    {
+        var named = Named(request.Name, request.Namespace);
         if (await FindUndeclaredAsync(client, named, cancel).ConfigureAwait(false) is null)
             await RefuseIfDeclaredAsync(client, named, cancel).ConfigureAwait(false);
         try

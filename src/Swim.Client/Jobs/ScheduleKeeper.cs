@@ -17,6 +17,7 @@ internal sealed class ScheduleKeeper : Chore
 
     private readonly List<KeptSchedule> _schedules;
     private readonly OrphanSearch _orphans;
+    private readonly EarlySchedules? _early;
     private volatile string? _problem;
     private int _failures;
 
@@ -25,19 +26,20 @@ internal sealed class ScheduleKeeper : Chore
         var log = loggers.CreateLogger(ScheduleLog.Category);
         _schedules = [.. declared.All.Select(schedule => new KeptSchedule(schedule, client, log))];
         _orphans = new OrphanSearch(declared, client, log);
+        _early = client.Surroundings.Nodes?.EarlySchedules;
         // The instance that declared a schedule differently may have stopped.
         client.Surroundings.Nodes?.OnMembersChanged(Wake);
     }
 
     public override TimeSpan Period => TimeSpan.FromMinutes(1);
 
-    protected override string? Problem => _problem;
+    protected override string? Problem => _early?.Problem ?? _problem;
 
     public static void AddTo(IServiceCollection services) => ChoreService.Add<ScheduleKeeper>(services, "swim-schedules");
 
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
-        var isWorthRepeating = false;
+        var isWorthRepeating = _early is not null && !await _early.TrySaveAsync(cancel).ConfigureAwait(false);
         foreach (var schedule in _schedules)
         {
             isWorthRepeating |= !await schedule.TryKeepAsync(cancel).ConfigureAwait(false);

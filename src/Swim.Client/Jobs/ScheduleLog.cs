@@ -42,4 +42,15 @@ internal static partial class ScheduleLog
         "Setting schedule {Schedule} again changed headers that the call did not specify: {Headers}. Its runs may now have another tenant, "
         + "user or culture. Set these headers in ScheduleOptions.Headers")]
     public static partial void HeadersChanged(ILogger log, string schedule, string headers);
+
+    [LoggerMessage(2162, LogLevel.Information,
+        "The node hasn't started, so the change to schedule {Schedule} and any later schedule changes will be saved at startup")]
+    public static partial void HeldForStartup(ILogger log, string schedule);
+
+    [LoggerMessage(2163, LogLevel.Warning,
+        "{Count} schedule changes from before startup aren't saved yet, and will be retried in the background. {Reason}")]
+    public static partial void SavingDelayed(ILogger log, int count, string reason);
+
+    [LoggerMessage(2164, LogLevel.Error, "Schedule {Schedule} was set or removed before startup, but the change wasn't saved. {Reason}")]
+    public static partial void NotSaved(ILogger log, string schedule, string reason);
 }

@@ -17,7 +17,8 @@ internal static class ApplicationCheck
         schedules.Check(request => FaultIn(request, options().Forgetting.Grace, time.GetUtcNow()));
     }
 
-    private static string? FaultIn(V1.CreateScheduleRequest request, TimeSpan grace, DateTimeOffset now)
+    /// <summary>Returns why a node would reject the timing or labels of a schedule, or null.</summary>
+    public static string? FaultIn(V1.CreateScheduleRequest request, TimeSpan grace, DateTimeOffset now)
     {
         try
         {

@@ -46,6 +46,7 @@ internal sealed class EmbeddedNode(
     private ServerAddress? _address;
     private bool _isClientAhead;
     private LocalInvoker? _invoker;
+    private EarlySchedules? _earlySchedules;
 
     /// <summary>The node, once it has started or restarted.</summary>
     public Task<NodeParts> Parts => WaitForPartsAsync();
@@ -73,7 +74,12 @@ internal sealed class EmbeddedNode(
     // The call does not start the node: a migration that runs beside the application would find its directory locked.
     public string? WhyNoneAnswers => _starting is not null ? null
         : "This application has not started yet, and its node starts with it. Make the call later, for instance in a hosted service. "
-        + "To save a schedule at the start, use AddSchedule.";
+        + "To save a schedule at the start, use AddSchedule or SetScheduleAsync.";
+
+    public EarlySchedules EarlySchedules => LazyInitializer.EnsureInitialized(ref _earlySchedules, () => new(
+        () => _starting is null && !_isBuild && !_givenUp.IsCancellationRequested,
+        request => ApplicationCheck.FaultIn(request, Options.Forgetting.Grace, Time.GetUtcNow()),
+        loggers.CreateLogger(ScheduleLog.Category)));
 
     private NodeOptions Options =>
         field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery) with
@@ -164,6 +170,7 @@ internal sealed class EmbeddedNode(
         // The first calls should find a member. But the table may come from a migration that runs only after this.
         else if (Options.Discovery is { } discovery)
             await Task.WhenAny(node.Parts.Membership.Joined, Task.Delay(discovery.Patience, cancellationToken)).ConfigureAwait(false);
+        if (node is not null) await EarlySchedules.SaveAtStartupAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -208,6 +215,7 @@ internal sealed class EmbeddedNode(
     // Not after an internal error or a failed disk: nothing more may be written then.
     public async ValueTask DisposeAsync()
     {
+        _earlySchedules?.Abandon();
         if (Build is not null) await Build.StopAsync().ConfigureAwait(false);
         await GiveUpWaitingAsync().ConfigureAwait(false);
         await _givenUp.CancelAsync().ConfigureAwait(false);
