@@ -55,10 +55,14 @@ internal static class Rules
         "SWIM015", "A race may pick the later step", "may pick the later step, because one can finish while the method is busy",
         DiagnosticSeverity.Warning);
 
+    // A warning would break existing builds that treat warnings as errors.
+    public static readonly DiagnosticDescriptor MissingAttribute = Create(
+        "SWIM016", "A handler has no [SwimTask] attribute", "is not a handler, so this call fails at run time", DiagnosticSeverity.Info);
+
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, NewId, Random, Timer, OtherThread, ConfigureAwait, Blocking, AsyncVoid, InputOutput, AbandonedWait,
-        PoolCompletion, UnawaitedStep, SkippedCleanup, InvalidStep, StaleRace,
+        PoolCompletion, UnawaitedStep, SkippedCleanup, InvalidStep, StaleRace, MissingAttribute,
     ];
 
     private static DiagnosticDescriptor Create(string id, string title, string harm, DiagnosticSeverity severity = DiagnosticSeverity.Error) =>

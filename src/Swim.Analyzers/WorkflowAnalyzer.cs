@@ -6,7 +6,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Reports workflow code that cannot be replayed.</summary>
+/// <summary>Reports workflow code that cannot be replayed, and calls of handlers that lack their attribute.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
 {
@@ -27,6 +27,7 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
                 use => CheckUse(use, scope),
                 OperationKind.Invocation, OperationKind.ObjectCreation, OperationKind.PropertyReference, OperationKind.MethodReference);
             start.RegisterOperationAction(inner => CheckFunction(inner, scope), OperationKind.AnonymousFunction, OperationKind.LocalFunction);
+            start.RegisterOperationAction(MissingAttributes.Check, OperationKind.AnonymousFunction);
             start.RegisterSymbolAction(method => CheckMethod(method, scope), SymbolKind.Method);
         });
     }
