@@ -12,6 +12,8 @@ public interface IExports
     Task<bool> IsReadyAsync(int exportId);
 
     Task DownloadAsync(int exportId);
+
+    Task DownloadFromMirrorAsync(int exportId);
 }
 
 public interface IPager
