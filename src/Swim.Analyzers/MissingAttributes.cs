@@ -19,7 +19,8 @@ internal static class MissingAttributes
 
     // Swim's other expression parameters select values. An enclosing expression tree, such as the setup of a mock, never runs.
     private static bool NamesHandler(IAnonymousFunctionOperation lambda) =>
-        lambda.Parent?.Parent is IArgumentOperation { Parameter: { Name: "call" or "job" or "undo" } parameter } argument
+        lambda.Ancestors().FirstOrDefault(static outer => outer is not (IConversionOperation or IDelegateCreationOperation))
+            is IArgumentOperation { Parameter: { Name: "call" or "job" or "undo" } parameter } argument
         && parameter.ContainingAssembly?.Name is "Swim.Client" or "Swim.EntityFrameworkCore"
         && IsExpressionTree(parameter.Type)
         && !argument.Ancestors().Any(static outer => outer is IAnonymousFunctionOperation && IsExpressionTree(outer.Parent?.Type));
