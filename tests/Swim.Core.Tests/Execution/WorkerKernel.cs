@@ -57,10 +57,10 @@ internal sealed class WorkerKernel
     }
 
     /// <summary>A workflow of so many tasks a:b, named t0, t1 and so on.</summary>
-    public SubmitCommand Submission(int tasks = 1, string capabilities = "[]", string fields = "")
+    public SubmitCommand Submission(int tasks = 1, string capabilities = "[]", string fields = "", string tool = "a:b")
     {
         var list = Enumerable.Range(0, tasks)
-            .Select(at => $$"""{"id":"t{{at}}","tool":"a:b","capabilities":{{capabilities}}{{fields}}}""");
+            .Select(at => $$"""{"id":"t{{at}}","tool":"{{tool}}","capabilities":{{capabilities}}{{fields}}}""");
         var read = WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes($$"""{"tasks":[{{string.Join(',', list)}}]}"""));
         var definition = CanonicalWorkflow.Write(read.Definition!);
         return new SubmitCommand(
