@@ -38,7 +38,8 @@ internal sealed class HandlerTable
         Middleware = [.. program.GetServices<Middleware>()];
         Json = ValueJson.Complete(_options.Json);
 
-        var byRemote = classes.Distinct().ToLookup(static one => one.IsRemote);
+        var scanned = program.GetServices<AssemblyScan>().SelectMany(scan => scan.Resolve(classes, _container));
+        var byRemote = classes.Concat(scanned).Distinct().ToLookup(static one => one.IsRemote);
         _classes = [.. byRemote[false]];
         var served = Served([.. _classes.SelectMany(one => one.Handlers(_services)).Select(static one => one.ToHandler()), .. lambdas]);
         var remote = byRemote[true].SelectMany(one => one.Handlers(_services));
@@ -72,6 +73,7 @@ internal sealed class HandlerTable
     {
         WorkerId = workerId,
         Tokens = { tokens },
+        TotalSlots = _options.TotalSlots ?? 0,
         Capabilities = { _options.Capabilities },
         Pools = { Names.GroupBy(WorkerTool.PoolOf).Select(PoolOf) },
     };
@@ -133,6 +135,8 @@ internal sealed class HandlerTable
     {
         Name = names.Key,
         Slots = _options.Pools.SlotsOf(names.Key) ?? _options.Slots,
+        // A decision takes a moment, and may be what cancels the step that holds the last slot.
+        ExemptFromTotal = names.All(name => this[name].Declared.IsWorkflow),
         Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) },
     };
 
