@@ -129,7 +129,7 @@ public partial interface ISwimJobs
     /// <param name="job">A lambda that has the handler's class as its only parameter, and calls the handler.</param>
     /// <param name="options">The schedule options, or <see langword="null"/> to use the defaults.</param>
     /// <param name="cancel">A token to cancel the call.</param>
-    /// <returns>A task that completes when the schedule is stored.</returns>
+    /// <returns>A task that completes when the schedule is stored, or is held until the application's node starts.</returns>
     /// <exception cref="ArgumentException">The name, the lambda or an option is invalid.</exception>
     /// <exception cref="SwimException">
     /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the cron expression, time zone or another setting was
@@ -142,7 +142,9 @@ public partial interface ISwimJobs
     /// <param name="name">The schedule name.</param>
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>
     /// <param name="cancel">A token to cancel the call.</param>
-    /// <returns><see langword="true"/> if the schedule was deleted; <see langword="false"/> if it didn't exist.</returns>
+    /// <returns>
+    /// <see langword="true"/> if the schedule was deleted; <see langword="false"/> if it didn't exist, or will be deleted at startup.
+    /// </returns>
     /// <exception cref="ArgumentException"><paramref name="name"/> isn't a valid schedule name.</exception>
     /// <exception cref="SwimException">
     /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), or the cluster is unavailable.

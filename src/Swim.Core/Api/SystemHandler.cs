@@ -60,7 +60,7 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return Await(asker, _ => new NamespacesShown([limits]));
     }
 
-    /// <summary>Lists or changes the pauses of pools. A repeated request is written too, so the latest one wins after a partition.</summary>
+    /// <summary>Lists or changes pool pauses. A repeated request is written too, so the latest one wins after a partition.</summary>
     public Reply? Serve(Origin asker, PoolPausesCommand command)
     {
         var pauses = store.System.Pause.Pools;

@@ -4,7 +4,6 @@ using Swim.Core.Contract;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
-using Swim.Node.Security;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 

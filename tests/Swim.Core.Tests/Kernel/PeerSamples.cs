@@ -40,6 +40,10 @@ internal static class PeerSamples
     [
         new Forward(1, new RetryCommand("default", Workflow) { IsBulk = true }),
         new AttemptHasKey(Attempt) { AcceptsLateSuccess = true },
+        new Dispatch(Attempt, 1, 2, 3, "a:b", "{}"u8.ToArray(), default)
+        {
+            ForWorker = new WorkerTerms(7, "", "default", "", default) { CountedAttempt = 2, MaxAttempts = 3 },
+        },
         new Forward(1, new PoolPausesCommand("default", new PoolPause("default", "mail", true, "", "down", "operator", 7))),
         new ForwardAnswer(1, new PoolPausesShown([new PoolPause("default", "mail:send", false, "5/1s")], AckLevel.K)),
         new Forward(1, new SubmitCommand(Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K)

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Xunit;
 
 namespace Swim.Simulation.Tests.History;
 

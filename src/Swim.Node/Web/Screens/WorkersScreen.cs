@@ -1,5 +1,4 @@
 using Swim.Client.Syntax;
-using Swim.Core.Workflows;
 using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
