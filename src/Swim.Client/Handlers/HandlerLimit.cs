@@ -65,12 +65,13 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         concurrency is null ? null : new JsonObject { ["key"] = concurrency.Write(valueOf), ["max"] = task.Concurrency };
 
     /// <summary>Adds everything else to a task. The task keeps its own rate limits and its own circuit breaker.</summary>
-    public void AddStartRules(JsonObject fields, InputValue valueOf)
+    public void AddStartRules(JsonObject fields, InputValue valueOf, bool isUndo = false)
     {
         if (rate?.Write(valueOf) is { } key)
             (fields["rate"] ??= new JsonArray()).AsArray().Add(new JsonObject { ["key"] = key, ["max"] = RateOf(task.Rate) });
         fields.With("fairness", fairness?.Write(valueOf));
-        if (task.CircuitBreaker is not { } category) return;
+        // Nodes reject a breaker on a compensation, which must not wait for one.
+        if (isUndo || task.CircuitBreaker is not { } category) return;
         fields["circuit_breaker"] ??= new JsonObject { ["category"] = category }
             .With("failures", task.BreakAfter > 0 ? task.BreakAfter : null)
             .With("reset", PeriodOf(task.BreakFor) is { } reset ? Spelling.Duration(reset) : null);

@@ -1,4 +1,6 @@
 using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client.Handlers;
 using Swim.Client.Syntax;
 
 namespace Swim.Client.Jobs;
@@ -27,6 +29,8 @@ internal sealed partial class SwimJobs
 
     public async Task<bool> RetryAsync(string id, string @namespace = "", CancellationToken cancel = default)
     {
+        // The API would also retry the failed branch of a flow that is still running.
+        if (JobStatus.Of(await client.GetAsync(id, @namespace, cancel: cancel).ConfigureAwait(false)).IsOpen) return false;
         try
         {
             await client.RetryAsync(new() { Namespace = @namespace, WorkflowId = id, Bulk = true }, cancel).ConfigureAwait(false);
@@ -112,6 +116,8 @@ internal sealed partial class SwimJobs
     private async Task<PauseResult> ReportAsync(string name, Task<V1.PoolChangeResponse> call)
     {
         var change = await call.ConfigureAwait(false);
+        if (scope.GetService<HandlerTable>()?.Find(name)?.Settings.Names.Except([name]).ToList() is [_, ..] others)
+            change.Warnings.Add($"Jobs that are stored under the handler's other names aren't affected: {string.Join(", ", others)}.");
         foreach (var warning in change.Warnings) ClientLog.DoubtfulPause(client.Caller.Log, name, warning);
         return new PauseResult(change.Changed, [.. change.Warnings]);
     }

@@ -39,7 +39,7 @@ internal sealed class CommandParts
         Accounts = new NamespaceAccounts(call, store);
         System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, Relay.AskForPart);
-        ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _submitWaits, Relay);
+        ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _submitWaits, Relay, parts.Duties);
         Backups = new BackupServer(call, store, replicator);
         var history = new SealedCommands(call, replicator.Loads, keyHistory);
         Submissions = new Submissions(call, store, writes, Finder, _submitWaits, Relay)

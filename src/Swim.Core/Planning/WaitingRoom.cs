@@ -28,6 +28,7 @@ internal sealed class WaitingRoom
     private readonly Demands _demands;
     private readonly Preemptions _preemptions;
     private IReadOnlyList<PoolPause> _seenPauses = [];
+    private long _seenOffers;
     private long _timerTicks = long.MinValue;
     private bool _isInBurst;
     private int _timersAfterStep;
@@ -37,6 +38,7 @@ internal sealed class WaitingRoom
         _call = call;
         _pause = store.System.Pause;
         Retries = new Deadlines(call);
+        Paused = new PausedTasks(call.Settings.Aging);
         Breakers = new Breakers(call, Retries);
         Backlog = new Backlog(call, store);
         Gates = new Gates(call, store);
@@ -53,8 +55,7 @@ internal sealed class WaitingRoom
     /// <summary>The tasks that wait for the time of their next attempt.</summary>
     public Deadlines Retries { get; }
 
-    /// <summary>The ready tasks whose pool or handler is paused.</summary>
-    public HashSet<TaskRef> Paused { get; } = [];
+    public PausedTasks Paused { get; }
 
     public Breakers Breakers { get; }
 
@@ -75,16 +76,7 @@ internal sealed class WaitingRoom
     {
         _demands.Follow();
         if (Backlog.TakeGone() is { } gone) Drop(gone);
-        var pauses = _pause.Pools.Active;
-        if (pauses != _seenPauses && !pauses.SequenceEqual(_seenPauses))
-        {
-            // Queued tasks need no wake-up, because they are checked again before they are claimed.
-            foreach (var task in Paused.Concat(Gates.Tasks)) Retries.Add(task, TimeSpan.Zero);
-            Paused.Clear();
-            Paused.TrimExcess();
-        }
-
-        _seenPauses = pauses;
+        FollowPauses();
     }
 
     /// <summary>The workflow was deleted.</summary>
@@ -96,7 +88,7 @@ internal sealed class WaitingRoom
         {
             Queue.Leave(task);
             Gates.Drop(task);
-            Paused.Remove(task);
+            Paused.Leave(task);
             Breakers.Leave(task);
         }
     }
@@ -123,7 +115,7 @@ internal sealed class WaitingRoom
     }
 
     /// <summary>Takes a task or workflow whose deadline has passed or whose limits have changed. Returns null if there is none.</summary>
-    public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? Gates.TakeMoved();
+    public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? Gates.TakeMoved() ?? Paused.TakeReleased();
 
     /// <summary>Returns how many timers this turn may take. The steps of a burst are short, since a job needs several turns.</summary>
     public int BeginStep()
@@ -152,13 +144,14 @@ internal sealed class WaitingRoom
         Retries.Remove(task);
         Queue.Leave(task);
         Gates.Release(task);
-        Paused.Remove(task);
+        Paused.Leave(task);
         Breakers.Leave(task);
     }
 
     public void Tend()
     {
         Queue.Tasks.Age(_call.Now.WallMs);
+        Paused.Age(_call.Now.WallMs);
         Backlog.Shares.Tend();
         Breakers.Tend();
         Gates.Tend();
@@ -185,6 +178,20 @@ internal sealed class WaitingRoom
 
     /// <summary>Continues a long pass as soon as the pending inputs have been handled.</summary>
     public void WakeNextTurn() => WakeAt(_call.Now.Ticks);
+
+    // A new pause or throttle needs no wake-up, because every task is checked again before it is claimed.
+    private void FollowPauses()
+    {
+        var pauses = _pause.Pools.Active;
+        if (pauses == _seenPauses && (pauses.Count == 0 || Offers.Version == _seenOffers)) return;
+        var hasChanged = !pauses.Select(EffectOf).SequenceEqual(_seenPauses.Select(EffectOf));
+        (_seenPauses, _seenOffers) = (pauses, Offers.Version);
+        // A task that has all of its permits may have lost its last worker.
+        foreach (var passage in Gates.UnderThrottle.Where(one => hasChanged || one.Awaited is null)) Paused.Hold(passage.Terms, null);
+        Paused.Release(pauses);
+
+        static (string, string, string) EffectOf(PoolPause pause) => (pause.Namespace, pause.Name, pause.Rate);
+    }
 
     private void WakeAt(long ticks)
     {

@@ -9,7 +9,7 @@ namespace Swim.Core.Schedules;
 
 /// <summary>Serves the commands about schedules. A null reply follows once the change is durable.</summary>
 internal sealed class ScheduleServer(
-    ReplicaCall call, CellStore store, RunWriter writes, ScheduleClock clock, SubmitWaits waits, CommandRelay relay)
+    ReplicaCall call, CellStore store, RunWriter writes, ScheduleClock clock, SubmitWaits waits, CommandRelay relay, Duties duties)
 {
     public Reply? Serve(Origin asker, ScheduleCommand command)
     {
@@ -71,7 +71,7 @@ internal sealed class ScheduleServer(
     // The schedule may have been deleted or handed over while the run was submitted.
     private void NoteManualRun(ScheduleCommand command, WorkflowId run)
     {
-        if (call.Placement.Acts(command.Bucket) && ScheduleState.Of(call, store, command.Id) is { } schedule)
+        if (duties.Commits(command.Id) && ScheduleState.Of(call, store, command.Id) is { } schedule)
             LastRunCell.Write(writes, schedule.Cells, new LastRun(run, call.Now.WallMs, schedule.Progress.Run));
     }
 }

@@ -87,7 +87,7 @@ internal static class EverythingScenario
 
     private static IReadOnlyList<IChecker> StartMethods(Recipe recipe, Simulator cluster, Transcript transcript)
     {
-        var ledger = new MethodLedger(cluster, workers: 2);
+        var ledger = new MethodLedger(cluster, workers: 2) { TotalSlots = recipe.Has(Feature.TotalSlots) ? 3 : 0 };
         var workload = new MethodWorkload(ledger, "order", WorkFrom, recipe.HealAt - (4 * Second))
         {
             BucketCount = recipe.Draw("buckets of methods").Next(3),

@@ -69,4 +69,7 @@ internal enum Feature
     // These are for incidents: an operator pauses and throttles pools, and failed work is kept longer.
     PoolPauses,
     FailedRetention,
+
+    // This setting makes the pools of a worker share its slots.
+    TotalSlots,
 }

@@ -22,14 +22,17 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
 
     private readonly Dictionary<WorkflowId, MethodInstance> _cache = [];
 
-    public static WorkerHello Hello(string id, IEnumerable<string> tokens) => new(
+    public WorkerHello Hello(string id, IEnumerable<string> tokens) => new(
         id,
         [
             Pool("steps", MethodDocuments.Charge, MethodDocuments.Refund, MethodDocuments.Revoke, MethodDocuments.Ship, MethodDocuments.Work),
             Pool("workflows", MethodDocuments.Method),
         ],
         [],
-        [.. tokens]);
+        [.. tokens])
+    {
+        TotalSlots = ledger.TotalSlots,
+    };
 
     /// <summary>Returns the answer of a decision, which its outcome carries as text. It is null for a step.</summary>
     public static byte[]? AnswerIn(ToolOutcome outcome) => outcome.Output is JsonValue text ? Convert.FromBase64String($"{text}") : null;

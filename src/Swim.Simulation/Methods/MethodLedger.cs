@@ -29,6 +29,9 @@ internal sealed class MethodLedger
 
     public Simulator Cluster { get; }
 
+    /// <summary>The number of slots that the pools of each worker share, or 0 for no limit.</summary>
+    public int TotalSlots { get; init; }
+
     /// <summary>Called with each finished run that is about to be deleted, which is the last chance to check it.</summary>
     public Action<SubmittedRun>? BeforeDeletion { get; set; }
 

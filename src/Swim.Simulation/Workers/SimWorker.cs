@@ -96,7 +96,7 @@ internal sealed class SimWorker
         _stream = new WorkerStream(
             _cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
         _givesUpAt = _cluster.Elapsed + Silence;
-        _stream.Send(_methods is null ? SimPool.Hello(_index, Id, _attempts.Keys) : MethodHandlers.Hello(Id, _attempts.Keys));
+        _stream.Send(_methods is null ? SimPool.Hello(_index, Id, _attempts.Keys) : _methods.Hello(Id, _attempts.Keys));
         foreach (var attempt in _attempts.Values.Where(static attempt => attempt.End is not null)) Report(attempt);
     }
 

@@ -1,3 +1,5 @@
+using Swim.Client.Workflows;
+
 namespace Swim.Application.Tests.Incidents;
 
 public sealed class HandlerRuleTests
@@ -65,6 +67,19 @@ public sealed class HandlerRuleTests
     }
 
     [Fact]
+    public async Task Handlers_with_these_settings_work_as_compensations()
+    {
+        await using var app = new MailApp(more: static swim => swim.AddWorkflows<Recall>());
+
+        await app.Jobs.EnqueueAsync<Recall>(r => r.RunAsync());
+        await app.Cluster.Client.StartAsync(
+            Flow.Step((Mail m, string what) => m.Send(what)).Undo(Flow.Step((Mail m, string what) => m.SendGuarded(what))), "sent");
+        await app.RunAsync(20);
+
+        Assert.Equal(["fair", "rated", "guarded"], app.Mail.Sent.Where(static what => what != "sent"));
+    }
+
+    [Fact]
     public async Task Wrong_settings_are_reported_at_startup()
     {
         var error = await Assert.ThrowsAnyAsync<Exception>(static async () =>
@@ -75,6 +90,18 @@ public sealed class HandlerRuleTests
 
         string[] causes = ["Rate ('fast')", "RateBy needs", "FairnessBy 'header:'", "need a name", "LimitGroup 'smtp' have different"];
         Assert.All(causes, cause => Assert.Contains(cause, error.Message, StringComparison.Ordinal));
+    }
+
+    private sealed class Recall(WorkflowContext wf)
+    {
+        [SwimWorkflow("recall")]
+        public async Task RunAsync()
+        {
+            await wf.CallAsync((Mail m) => m.Send("sent"), undo: m => m.SendGuarded("guarded"));
+            await wf.CallAsync((Mail m) => m.Send("sent"), undo: m => m.SendRated("rated"));
+            await wf.CallAsync((Mail m) => m.Send("sent"), undo: m => m.SendFairly("fair"));
+            throw new TaskFailedException("RECALLED", "The campaign was recalled.");
+        }
     }
 
     private sealed class Wrong(Mail mail)

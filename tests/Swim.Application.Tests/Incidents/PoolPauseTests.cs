@@ -98,6 +98,41 @@ public sealed class PoolPauseTests
     }
 
     [Fact]
+    public async Task Jobs_that_cannot_start_do_not_use_up_the_rate_limit()
+    {
+        await using var app = new MailApp();
+        await app.Jobs.ResumeAsync("mail", "2/s");
+        for (var job = 0; job < 6; job++)
+        {
+            await app.Jobs.EnqueueAsync<Mail>(m => m.SendRated("limited"));
+            await app.Cluster.Client.StartAsync("tasks: [{ id: a, tool: 'mail:send', capabilities: [absent], arguments: { what: x } }]");
+        }
+
+        await app.RunAsync(3);
+        await app.SendManyAsync(6);
+        await app.RunAsync(5);
+
+        Assert.Equal((8, 2), (app.Mail.Sent.Length, app.Mail.MostStartsIn(1)));
+    }
+
+    [Fact]
+    [Trait("Speed", "Long")]
+    public async Task A_large_backlog_resumes_in_order_of_priority_and_age()
+    {
+        await using var app = new MailApp(more: static swim => swim.Configure(static worker => worker.Slots = 1));
+        await app.Jobs.PauseAsync("mail");
+        await app.SendAsync("oldest");
+        await app.RunAsync(1);
+        await app.SendManyAsync(3_000);
+        await app.SendAsync("critical", new() { Priority = SwimPriority.Critical });
+
+        await app.Jobs.ResumeAsync("mail", "2/min");
+        await app.RunAsync(5);
+
+        Assert.Equal(["critical", "oldest"], app.Mail.Sent);
+    }
+
+    [Fact]
     public async Task Workflow_methods_and_their_steps_wait_too()
     {
         await using var app = new MailApp();

@@ -41,6 +41,8 @@ internal sealed record ToolCall(string Tool)
     /// <summary>Writes <c>compensate</c>, given the input of the step and what it passes on. Null for none.</summary>
     public Func<Wire, Wire, FlowOptions, JsonObject>? Undo { get; init; }
 
+    private bool IsUndo { get; init; }
+
     public Port Apply<TIn, TOut>(Port input, JsonSerializerOptions json)
     {
         if (typeof(TOut).IsAssignableTo(typeof(ITaskResult)))
@@ -59,7 +61,8 @@ internal sealed record ToolCall(string Tool)
     }
 
     /// <summary>Its fields as an undo, once the tasks that <paramref name="input"/> names have their IDs.</summary>
-    public JsonObject WriteUndo<TIn>(Wire input, FlowOptions options) => BoundIn(options).Write<TIn>(input, options.Json, passesNull: true);
+    public JsonObject WriteUndo<TIn>(Wire input, FlowOptions options) =>
+        (BoundIn(options) with { IsUndo = true }).Write<TIn>(input, options.Json, passesNull: true);
 
     /// <summary>The same call, with the names that its handler has in the program that writes the document.</summary>
     public ToolCall BoundIn(FlowOptions options)
@@ -99,7 +102,7 @@ internal sealed record ToolCall(string Tool)
             .With("concurrency", concurrency)
             .With("rate", Write(Rates, input, json))
             .With("circuit_breaker", Breaker?.DeepClone());
-        DeclaredLimit?.AddStartRules(task, InputOf);
+        DeclaredLimit?.AddStartRules(task, InputOf, IsUndo);
         return task;
 
         Wire InputOf(int index, bool isWhole) => Arguments!.Values[index].Shape([input], json);

@@ -125,7 +125,7 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
         var task = new JsonObject { ["tool"] = undo.Task.Name }
             .With("arguments", arguments is null ? null : MoveMembers(arguments).Write())
             .With("concurrency", ListOf(limit?.WriteConcurrency(UndoInputOf)));
-        limit?.AddStartRules(task, UndoInputOf);
+        limit?.AddStartRules(task, UndoInputOf, isUndo: true);
         return JobDocument.AddAttempts(task, new JobOptions { Attempts = options.UndoAttempts }, undo.Task, JobDocument.UsualAttempts);
 
         Wire UndoInputOf(int index, bool isWhole) => MoveToInput(undo.Arguments.Values[index].Shape([Result], json));

@@ -20,7 +20,8 @@ internal sealed class PoolPauses
         StoredCount = stored.Count;
         Cells = [.. stored.Where(static cell => Read(cell).IsActive)];
         Active = [.. Cells.Select(Read)];
-        foreach (var pause in Active) _byName[(pause.Namespace, pause.Name)] = (pause, Limit.OfRate($"resumed {pause.Name}", pause.Rate));
+        foreach (var pause in Active)
+            _byName[(pause.Namespace, pause.Name)] = (pause, Limit.OfRate($"swim-throttle/{pause.Name}", pause.Rate));
     }
 
     public int StoredCount { get; }
@@ -37,7 +38,7 @@ internal sealed class PoolPauses
     public PoolPause? PauseOf(WorkflowCells cells, TaskDefinition task) =>
         _byName.Count == 0 ? null : Matching(cells, task).FirstOrDefault(static match => match.Pause.IsPaused).Pause;
 
-    /// <summary>Returns the rate limits under which the task's pool and handler were resumed.</summary>
+    /// <summary>Returns the rate limits under which the task's handler and pool were resumed, in that order.</summary>
     public Limit[] ThrottlesOf(WorkflowCells cells, TaskDefinition task) =>
         _byName.Count == 0 ? [] : [.. Matching(cells, task).Select(static match => match.Throttle).OfType<Limit>()];
 
@@ -46,7 +47,7 @@ internal sealed class PoolPauses
     private IEnumerable<(PoolPause Pause, Limit? Throttle)> Matching(WorkflowCells cells, TaskDefinition task)
     {
         if (!task.Need.IsForWorker) yield break;
-        if (_byName.TryGetValue((cells.Submission!.Namespace, task.Need.Pool), out var ofPool)) yield return ofPool;
-        if (_byName.TryGetValue((cells.Submission.Namespace, task.Tool), out var ofHandler)) yield return ofHandler;
+        if (_byName.TryGetValue((cells.Submission!.Namespace, task.Tool), out var ofHandler)) yield return ofHandler;
+        if (_byName.TryGetValue((cells.Submission.Namespace, task.Need.Pool), out var ofPool)) yield return ofPool;
     }
 }

@@ -36,13 +36,13 @@ internal sealed class ClaimGrants(
     /// <summary>Queues the attempt for a slot, once its limits allow it.</summary>
     public void Enqueue(NextAttempt next)
     {
-        if (Admit(next) is { } terms) waiting.Queue.Enter(terms);
+        if (Admit(next, hasSlot: false) is { } terms) waiting.Queue.Enter(terms);
     }
 
     /// <summary>Claims and dispatches an attempt that has left the queue. The attempt fails if its arguments can't be resolved.</summary>
     public void Claim(NextAttempt next, Turn turn)
     {
-        if (Admit(next) is not { } terms) return;
+        if (Admit(next, hasSlot: turn.Wish is not null) is not { } terms) return;
         Oldest.OnStart(next);
         if (terms.Failure is null && turn.Wish is { } wish)
             Claim(next, ChooseSlot(next, wish, turn), wish.Home);
@@ -79,7 +79,8 @@ internal sealed class ClaimGrants(
         else waiting.Leave(new TaskRef(cells.Id, task.Index));
 
         if (reason == HoldReason.OwnerMemoryFull) Oldest.Await(cells, task);
-        if (reason == HoldReason.PoolPaused) waiting.Paused.Add(new TaskRef(cells.Id, task.Index));
+        if (reason == HoldReason.PoolPaused)
+            waiting.Paused.Hold(new TaskTerms(cells, task, call.Now), store.System.Pause.Pools.PauseOf(cells, task));
         if (reason == HoldReason.WorkflowPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         return true;
     }
@@ -93,11 +94,13 @@ internal sealed class ClaimGrants(
         run.Method!.Journal.Work?.Ended.Count != 0 && writes.Memory.FailureOfWorkflow(run, 0) is not null;
 
     // Returns null if the attempt must wait for something other than a slot, or has just been granted by a majority vote.
-    private TaskTerms? Admit(NextAttempt next)
+    private TaskTerms? Admit(NextAttempt next, bool hasSlot)
     {
         var (cells, task, generation, number) = next;
         if (TryHold(cells, task) || TryHoldLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
         var terms = new TaskTerms(cells, task, call.Now, store.System.Pause.Pools.ThrottlesOf(cells, task));
+        // A task that no worker serves would keep its permit, and block the rest of its pool.
+        if (terms.Throttles.Length > 0 && !hasSlot && !waiting.Queue.HasWorkerFor(terms)) terms = new TaskTerms(cells, task, call.Now);
         if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
         else if (terms.Failure is null && !waiting.Breakers.Lets(terms, number)) WaitForBreaker(terms, number);
         else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, number)) waiting.Queue.Leave(terms.Ref);

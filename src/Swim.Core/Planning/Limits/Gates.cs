@@ -42,6 +42,9 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     /// <summary>The tasks that wait for limits, or hold them.</summary>
     public IEnumerable<TaskRef> Tasks => _passages.Keys.Concat(_trials.Tasks);
 
+    /// <summary>The unstarted attempts that are subject to an operator's rate limit.</summary>
+    public IEnumerable<Passage> UnderThrottle => _passages.Values.Where(static one => !one.HasStarted && one.Terms.Throttles.Length > 0);
+
     /// <summary>How many tasks wait for limits, or hold them.</summary>
     public int Count => _passages.Count + _trials.Tasks.Count;
 

@@ -25,6 +25,8 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
         if (terms.Task.Scheduling.Placement is { Fallback: not Fallback.Queue } rule) _deadlines.Add(terms.Ref, rule.Wait);
     }
 
+    public bool HasWorkerFor(TaskTerms terms) => offers.For(WishOf(terms)).All.Any(static one => one.Offer.Group?.Slots > 0);
+
     /// <summary>The task waits no more; nothing where it did not.</summary>
     public void Leave(TaskRef task)
     {

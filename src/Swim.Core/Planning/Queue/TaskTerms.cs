@@ -26,8 +26,9 @@ internal sealed class TaskTerms
             sinceMs = Math.Min(sinceMs, dueByMs);
         Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
         Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? (cells.Lineage?.Root ?? cells.Id).Place : null;
-        var limits = throttles.Length == 0 ? task.Scheduling.Limits : [.. task.Scheduling.Limits, .. throttles];
-        Limits = IsPlain(limits) ? limits : [.. Ordered(limits)];
+        Limits = IsPlain(task.Scheduling.Limits) ? task.Scheduling.Limits : [.. Ordered(task.Scheduling.Limits)];
+        // Throttles come last. Otherwise, tasks that wait for a narrower limit would hold all permits of their pool.
+        if (throttles.Length > 0) Limits = [.. Limits.Where(own => !throttles.Any(one => one.Key == own.Key)), .. throttles];
         if (task.Scheduling.Breaker is { } rule) Breaker = new(cells.Submission!.Namespace, rule with { Category = CategoryOf(rule) });
     }
 
