@@ -42,6 +42,9 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
         _disks[node].Position = position;
     }
 
+    // Restamping appends one record, which is not one of the node's unsynced records.
+    public void OnRestamped(int node) => _disks[node].Position++;
+
     public void OnBackup(int node) => _disks[node].InBackup = [.. On(node)];
 
     public void OnDiskSetBack(int node, bool toBackup)

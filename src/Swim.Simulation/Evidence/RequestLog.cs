@@ -22,4 +22,7 @@ internal sealed class RequestLog(Simulator cluster) : IObserver
     {
         if (command is WorkflowCommand { IsRead: false } change) _lastSent[(change.Id, change.GetType())] = cluster.Elapsed;
     }
+
+    // A node whose disk hangs holds back what it forwards, so a request can leave the node as late as the response does.
+    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) => OnAsked(command);
 }
