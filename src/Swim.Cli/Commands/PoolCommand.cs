@@ -13,11 +13,12 @@ internal sealed class PoolCommand(CommandRunner runner)
 
     public Command Create() => new("pool", "Pauses and resumes pools and handlers.") { Pause(), Resume(), List() };
 
-    private static int Report(CommandRun run, PoolChangeResponse response, string name, string state)
+    private static int Report(CommandRun run, PoolChangeResponse response, string name, string @namespace, string state)
     {
+        var scope = @namespace.Length > 0 ? $" in namespace {@namespace}" : "";
         run.Print(response, (writer, change) =>
         {
-            writer.WriteLine(Printable.Line($"{name} {(change.Changed ? "is now" : "was already")} {state}."));
+            writer.WriteLine(Printable.Line($"{name} {(change.Changed ? "is now" : "was already")} {state}{scope}."));
             foreach (var warning in change.Warnings) writer.WriteLine(Printable.Line($"warning: {warning}"));
         });
         return ExitCode.Ok;
@@ -44,11 +45,12 @@ internal sealed class PoolCommand(CommandRunner runner)
         {
             var request = new PausePoolRequest
             {
-                Namespace = parsed.GetValue(_namespace),
+                Namespace = parsed.GetValue(_namespace) ?? "",
                 Name = parsed.GetRequiredValue(_name),
                 Reason = parsed.GetValue(reason) ?? "",
             };
-            return Report(run, await run.AskAsync(run.Client.PausePoolAsync(request, limit)).ConfigureAwait(false), request.Name, "paused");
+            var response = await run.AskAsync(run.Client.PausePoolAsync(request, limit)).ConfigureAwait(false);
+            return Report(run, response, request.Name, request.Namespace, "paused");
         }, cancel));
         return command;
     }
@@ -64,12 +66,12 @@ internal sealed class PoolCommand(CommandRunner runner)
                 throw new BadInputException("--rate is empty. Write a rate such as 100/min, or omit it.");
             var request = new ResumePoolRequest
             {
-                Namespace = parsed.GetValue(_namespace),
+                Namespace = parsed.GetValue(_namespace) ?? "",
                 Name = parsed.GetRequiredValue(_name),
                 Rate = parsed.GetValue(rate) ?? "",
             };
             var response = await run.AskAsync(run.Client.ResumePoolAsync(request, limit)).ConfigureAwait(false);
-            return Report(run, response, request.Name, request.Rate.Length == 0 ? "running" : $"limited to {request.Rate}");
+            return Report(run, response, request.Name, request.Namespace, request.Rate is "" ? "running" : $"limited to {request.Rate}");
         }, cancel));
         return command;
     }
@@ -79,7 +81,7 @@ internal sealed class PoolCommand(CommandRunner runner)
         var command = new Command("list", "Lists the pools and handlers that are paused or throttled.") { _namespace };
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
-            var request = new ListPausedPoolsRequest { Namespace = parsed.GetValue(_namespace) };
+            var request = new ListPausedPoolsRequest { Namespace = parsed.GetValue(_namespace) ?? "" };
             run.Print(await run.AskAsync(run.Client.ListPausedPoolsAsync(request, limit)).ConfigureAwait(false), Write);
             return ExitCode.Ok;
         }, cancel));

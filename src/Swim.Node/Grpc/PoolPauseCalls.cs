@@ -25,7 +25,7 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
     }
 
     public Task<V1.PoolChangeResponse> ResumeAsync(V1.ResumePoolRequest request) =>
-        StoreAsync(ChangeOf(request.Namespace, request.Name) with { Rate = RateOf(request.Rate.Trim()) });
+        StoreAsync(ChangeOf(request.Namespace, request.Name) with { Rate = RateOf(request.Rate) });
 
     public async Task<V1.ListPausedPoolsResponse> ListAsync(V1.ListPausedPoolsRequest request)
     {
