@@ -13,8 +13,8 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     // What a person can mend comes first.
     private static readonly WaitReason[] Telling =
     [
-        WaitReason.NoMember, WaitReason.Breaker, WaitReason.Majority, WaitReason.NotReady, WaitReason.Planner, WaitReason.Retry,
-        WaitReason.Limit, WaitReason.Event, WaitReason.Child, WaitReason.Slot,
+        WaitReason.Paused, WaitReason.NoMember, WaitReason.Breaker, WaitReason.Majority, WaitReason.NotReady, WaitReason.Planner,
+        WaitReason.Retry, WaitReason.Limit, WaitReason.Event, WaitReason.Child, WaitReason.Slot,
     ];
 
     private string Took => visit.Clock.Took(run.CreatedUnixMs, run.FinishedUnixMs);
