@@ -37,6 +37,9 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
     /// <summary>Returns the matches that the preview listed, and the number of previewed workflows that no longer match.</summary>
     public (List<WorkflowSummary> Confirmed, int Gone) Confirm(string code, List<WorkflowSummary> matches)
     {
+        // Version 0.5 printed only the hash, of the IDs in list order. Such a code confirms a list that hasn't changed.
+        if (code == HashOf(matches.Select(static one => one.WorkflowId))) return (matches, 0);
+
         if (code.Length <= HashDigits || !code.All(char.IsAsciiHexDigit)
             || !int.TryParse(code.AsSpan(HashDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var count))
             throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. List it again without --confirm.");
@@ -60,9 +63,10 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
         string? Rooted(string variable) => environment(variable) is { } path && Path.IsPathFullyQualified(path) ? path : null;
     }
 
-    private string CodeOf(string[] ids) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(action + string.Concat(ids))), 0, HashDigits / 2)
-        + ids.Length.ToString("x", CultureInfo.InvariantCulture);
+    private string CodeOf(string[] ids) => HashOf(ids) + ids.Length.ToString("x", CultureInfo.InvariantCulture);
+
+    private string HashOf(IEnumerable<string> ids) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(action + string.Concat(ids))), 0, HashDigits / 2);
 
     private string[]? Load(string code)
     {
