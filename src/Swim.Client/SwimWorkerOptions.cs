@@ -101,6 +101,9 @@ public sealed class SwimWorkerOptions
         Converters = { new JsonStringEnumConverter() },
     };
 
+    /// <summary>Returns whether the jobs of a pool don't count toward <see cref="TotalSlots"/>.</summary>
+    internal Func<string, bool>? IsExemptFromTotal { get; set; }
+
     internal IEnumerable<string> Validate()
     {
         if (Slots is < 1 or > 10_000) yield return $"{nameof(Slots)} ({Slots}) must be 1 to 10000.";

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Swim.Client;
 using Swim.Client.Chores;
+using Swim.Client.Enqueueing;
 using Swim.EntityFrameworkCore.Relaying;
 using Swim.EntityFrameworkCore.Writing;
 
@@ -135,6 +136,7 @@ public static class OutboxRegistration
         var setup = new OutboxSetup(typeof(TContext), new OutboxOptions());
         services.AddSwimClient().AddSingleton(setup).TryAddSingleton<OutboxApplication>();
         services.AddHostedService(static all => all.GetRequiredService<OutboxApplication>());
+        services.AddSingleton<IAmbientOutbox>(all => new AmbientOutbox(setup, all.GetRequiredService<IServiceScopeFactory>()));
         services.ConfigureDbContext<TContext>(RelayScopes.Quieten);
         ContextScopes.Track<TContext>(services);
         ChoreService.Add<OutboxRelay<TContext>>(services, $"swim-outbox-{typeof(TContext).Name}");

@@ -136,7 +136,7 @@ internal sealed class HandlerTable
         Name = names.Key,
         Slots = _options.Pools.SlotsOf(names.Key) ?? _options.Slots,
         // A decision takes a moment, and may be what cancels the step that holds the last slot.
-        ExemptFromTotal = names.All(name => this[name].Declared.IsWorkflow),
+        ExemptFromTotal = names.All(name => this[name].Declared.IsWorkflow) || _options.IsExemptFromTotal?.Invoke(names.Key) == true,
         Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) },
     };
 

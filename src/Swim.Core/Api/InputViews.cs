@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
@@ -27,11 +28,16 @@ internal static class InputViews
         return CallArguments.ToShow(cells, task, generation, Math.Max(1, attempt)) switch
         {
             null => NotKnown($"The arguments of '{task.Id}' need the outputs of other tasks, and it has not started."),
-            { Failure: null } arguments => new InputShown(default, default, arguments.Json, attempt),
+            { Failure: null } arguments =>
+                new InputShown(default, default, arguments.Json, attempt) { Checkpoint = PublicCheckpointOf(cells, task, generation) },
             { Failure: var failure } when failure == FlowCodes.NotHereYet => OwnerRefusals.NotYet,
             { Failure: var failure } => NotKnown($"The arguments of '{task.Id}' cannot be made. {failure.Message}"),
         };
     }
+
+    private static ReadOnlyMemory<byte> PublicCheckpointOf(WorkflowCells cells, TaskDefinition task, int generation) =>
+        Dispatches.CheckpointOf(cells, task, new AttemptId(cells.Id, task.Index, generation, 0, 0))?.Json is { } json
+        && json.Span.StartsWith(Jobs.PublicCheckpoint) ? json : default;
 
     private static Refused NotKnown(string why) => new(RefusalReason.FailedPrecondition, "ARGUMENTS_NOT_KNOWN", why);
 }

@@ -64,6 +64,9 @@ public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte>
     /// <summary>The headers of the top-level workflow, as in <see cref="JobTerms.Headers"/>.</summary>
     internal ReadOnlyMemory<byte> Headers { get; init; }
 
+    /// <summary>The task's latest checkpoint, if its handler has made it public.</summary>
+    internal ReadOnlyMemory<byte> Checkpoint { get; init; }
+
     internal static WireForm<InputShown> Form => new WireForm<InputShown>(
         4,
         static (ref to, shown) =>
@@ -80,5 +83,10 @@ public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte>
             JobTerms.Level,
             static shown => !shown.Headers.IsEmpty,
             static (ref to, shown) => to.Write(shown.Headers.Span),
-            static (ref from, shown) => shown with { Headers = from.ReadBinary(JobTerms.HeaderJsonBytesMax) });
+            static (ref from, shown) => shown with { Headers = from.ReadBinary(JobTerms.HeaderJsonBytesMax) })
+        .Then(
+            LanguageLevel.OfJobControl,
+            static shown => !shown.Checkpoint.IsEmpty,
+            static (ref to, shown) => to.Write(shown.Checkpoint.Span),
+            static (ref from, shown) => shown with { Checkpoint = from.ReadBinary(WorkflowLimits.DefinitionBytesMax) });
 }

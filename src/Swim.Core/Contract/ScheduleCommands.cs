@@ -43,9 +43,12 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     /// <summary>The dialect that the schedule must still have when its cron expression is changed. Null allows any dialect.</summary>
     internal string? ExpectedDialect { get; init; }
 
+    /// <summary>Whether the reply includes the stored document and input.</summary>
+    internal bool WithDocument { get; init; }
+
     internal override bool IsRead => Action == ScheduleAction.Get;
 
-    internal override int OwnerLevel => Action == ScheduleAction.SetCron ? LanguageLevel.OfJobControl : StoredLevel;
+    internal override int OwnerLevel => Action == ScheduleAction.SetCron || WithDocument ? LanguageLevel.OfJobControl : StoredLevel;
 
     internal override int ClusterLevel => CountsForOverlap || Saves ? StoredLevel : 0;
 
@@ -99,7 +102,12 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
             0,
             static command => command.ExpectedDialect is not null,
             static (ref to, command) => to.Write(command.ExpectedDialect),
-            static (ref from, command) => command with { ExpectedDialect = from.TryReadNil() ? null : from.ReadText(1_024) });
+            static (ref from, command) => command with { ExpectedDialect = from.TryReadNil() ? null : from.ReadText(1_024) })
+        .Then(
+            0,
+            static command => command.WithDocument,
+            static (ref to, command) => to.Write(command.WithDocument),
+            static (ref from, command) => command with { WithDocument = from.ReadBoolean() });
 }
 
 /// <summary>What a <see cref="ScheduleCommand"/> does.</summary>
@@ -139,6 +147,12 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
     /// <summary>The terms of the previous version if a replacement has changed the headers; otherwise null.</summary>
     internal JobTerms? ReplacedTerms { get; init; }
 
+    /// <summary>The stored document, if the command asked for it.</summary>
+    internal ReadOnlyMemory<byte> Definition { get; init; }
+
+    /// <summary>The input that belongs to <see cref="Definition"/>.</summary>
+    internal ReadOnlyMemory<byte> Input { get; init; }
+
     internal static WireForm<ScheduleShown> Form => new WireForm<ScheduleShown>(
         2,
         static (ref to, reply, level) =>
@@ -151,7 +165,17 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
             LanguageLevel.OfJobControl,
             static reply => reply.ReplacedTerms is not null,
             static (ref to, reply) => to.WriteOptional(reply.ReplacedTerms, JobTerms.Write),
-            static (ref from, reply) => reply with { ReplacedTerms = from.ReadOptional(JobTerms.Read) });
+            static (ref from, reply) => reply with { ReplacedTerms = from.ReadOptional(JobTerms.Read) })
+        .Then(
+            LanguageLevel.OfJobControl,
+            static reply => !reply.Definition.IsEmpty,
+            static (ref to, reply) => to.Write(reply.Definition.Span),
+            static (ref from, reply) => reply with { Definition = from.ReadBinary(ScheduleCommand.DocumentBytesMax) })
+        .Then(
+            LanguageLevel.OfJobControl,
+            static reply => !reply.Input.IsEmpty,
+            static (ref to, reply) => to.Write(reply.Input.Span),
+            static (ref from, reply) => reply with { Input = from.ReadBinary(ScheduleCommand.DocumentBytesMax) });
 }
 
 /// <summary>Show the first schedules after a place.</summary>

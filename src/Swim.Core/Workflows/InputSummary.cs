@@ -23,7 +23,7 @@ internal static class InputSummary
         {
             return Cut(MembersOf(WithoutNulls(json[..Math.Min(json.Length, ReadBytesMax)])), LengthMax);
         }
-        catch (JsonException)
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
         {
             return "";
         }
@@ -62,6 +62,8 @@ internal static class InputSummary
             var name = Cut(reader.ValueSpan, ValueLengthMax);
             var start = (int)reader.BytesConsumed;
             var isWhole = reader.Read() && reader.TrySkip();
+            if (name == Jobs.CallMember && isWhole && reader.TokenType == JsonTokenType.String)
+                return string.Concat(reader.GetString()!.Select(static unit => char.IsControl(unit) ? ' ' : unit));
             var value = isWhole ? json[start..(int)reader.BytesConsumed] : json[start..];
             if (name == Jobs.ValueMember) Add(text, Cut(value, LengthMax));
             else if (!name.StartsWith(InternalPrefix, StringComparison.Ordinal)) Add(text, $"{name}: {Cut(value, ValueLengthMax)}");

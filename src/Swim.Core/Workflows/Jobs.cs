@@ -13,4 +13,10 @@ internal static class Jobs
 
     /// <summary>The member that has a job's only argument, where that cannot be split into members.</summary>
     public const string ValueMember = "swim-value";
+
+    /// <summary>The member with a string that lists show in place of the arguments.</summary>
+    public const string CallMember = "swim-call";
+
+    /// <summary>How a checkpoint begins that the API may return. Other checkpoints can contain secrets.</summary>
+    public static ReadOnlySpan<byte> PublicCheckpoint => """{"swim-public":"""u8;
 }

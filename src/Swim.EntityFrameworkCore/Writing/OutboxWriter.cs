@@ -108,6 +108,10 @@ internal sealed record OutboxWriter
         Surroundings.Hooks.OnCancelled(key);
     }
 
+    /// <summary>Adds a finished request as the row with that ID.</summary>
+    public void AddRow(DbContext db, Guid id, Submission submission) =>
+        PendingRows.Of(db, this).Add(RowOf(db, id, submission), submission.Request, []);
+
     /// <summary>Wakes the relay of that database, or has it reported that there is none.</summary>
     public void OnCommitted(string database, Type context)
     {
@@ -148,12 +152,12 @@ internal sealed record OutboxWriter
             CopiedIds.Check(db, submission, generated, Warn);
         }
 
-        pending.Add(RowOf(db, submission), submission.Request, generated.Untracked);
+        pending.Add(RowOf(db, Surroundings.NewGuid(), submission), submission.Request, generated.Untracked);
     }
 
-    private SwimOutboxRow RowOf(DbContext db, Submission submission)
+    private SwimOutboxRow RowOf(DbContext db, Guid id, Submission submission)
     {
-        var (id, request, trace) = (Surroundings.NewGuid(), submission.Request, TraceHeaders.Current);
+        var (request, trace) = (submission.Request, TraceHeaders.Current);
         var hasOwnKey = request.IdempotencyKey.Length > 0;
         if (!hasOwnKey) request.IdempotencyKey = CancelRows.DrawnKeyOf(id);
         if (CancelRows.MayReach(request, id)) request.CallId = CallIds.Draw(Surroundings);

@@ -93,7 +93,7 @@ internal sealed class TransactionState
     }
 
     // What a connection saves outside of the scope stays when that is aborted.
-    private static bool Enlists(DbContext db) => db.Database.ProviderName != "Microsoft.EntityFrameworkCore.Sqlite"
+    public static bool Enlists(DbContext db) => db.Database.ProviderName != "Microsoft.EntityFrameworkCore.Sqlite"
         && db.Database.GetConnectionString()?.Replace(" ", "").Contains("Enlist=false", StringComparison.OrdinalIgnoreCase) != true;
 
     private static TransactionState Follow(Transaction ambient)

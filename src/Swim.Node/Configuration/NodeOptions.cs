@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Security;
 using Swim.Core.Cells;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
@@ -390,6 +391,9 @@ public sealed record NodeOptions
 
     /// <summary>The tools of the application that is this node.</summary>
     internal IReadOnlySet<string> OwnTools { get; init; } = FrozenSet<string>.Empty;
+
+    /// <summary>The pools that callers of <c>MapSwim</c> can't submit work for, or null.</summary>
+    internal ReservedPools? ReservedPools { get; init; }
 
     /// <summary>Whether a debugger is attached. Only tests have another source.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;

@@ -23,7 +23,7 @@ namespace Swim.Node.Embedding;
 internal sealed class EmbeddedNode(
     IOptions<SwimNodeOptions> options, IOptions<SwimWorkerOptions> worker, IConfiguration configuration, HandlerTable handlers,
     DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application, IOptions<HostOptions> host,
-    IHostEnvironment? environment = null, IMemberStore? members = null)
+    IHostEnvironment? environment = null, IMemberStore? members = null, ReservedPools? reserved = null)
     : IOwnNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     // It stands for a port that is not chosen yet. The application's client never connects to it.
@@ -82,7 +82,7 @@ internal sealed class EmbeddedNode(
         loggers.CreateLogger(ScheduleLog.Category)));
 
     private NodeOptions Options =>
-        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery) with
+        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery, reserved) with
         {
             OwnTools = handlers.Names.ToFrozenSet(),
         };

@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 using Swim.Client;
+using Swim.Client.Security;
 using Swim.Core.Workflows.Documents;
 using Swim.Node.Configuration;
 using static Swim.Node.Configuration.SettingNames;
@@ -21,7 +22,7 @@ internal static class EmbeddedSettings
     /// </summary>
     public static NodeOptions Read(
         SwimNodeOptions code, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate,
-        DiscoveryOptions? discovery = null)
+        DiscoveryOptions? discovery = null, ReservedPools? reserved = null)
     {
         var (options, faults) = (new NodeOptions { Discovery = discovery }, UnknownKeys(configuration).ToList());
         if (OverlapVariables.Any(name => !string.IsNullOrEmpty(configuration[name]))) options = options with { LockWait = OverlapTime };
@@ -34,6 +35,7 @@ internal static class EmbeddedSettings
         }
 
         options = code.Node?.Invoke(options) ?? options;
+        if (reserved is not null) options = RequiredTls.Apply(options, reserved, faults);
         faults.AddRange(validate(options));
         return faults.Count == 0
             ? options

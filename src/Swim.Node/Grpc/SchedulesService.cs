@@ -1,3 +1,4 @@
+using System.Text;
 using Grpc.Core;
 using Swim.Client.Jobs;
 using Swim.Core.Contract;
@@ -42,7 +43,8 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     }
 
     public override Task<Schedule> GetSchedule(ScheduleRequest request, ServerCallContext context) =>
-        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context), context);
+        ShowAsync(
+            CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context) with { WithDocument = request.WithDocument }, context);
 
     // The core can't parse cron expressions. This node validates the new one, and the owner checks that its dialect still applies.
     public override async Task<Schedule> SetScheduleCron(SetScheduleCronRequest request, ServerCallContext context)
@@ -139,6 +141,8 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     {
         var shown = await _core.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false);
         var schedule = shown.View is { } view ? ScheduleMapping.ToProto(view, NowMs) : new Schedule { Name = command.Name };
+        schedule.DocumentJson = Encoding.UTF8.GetString(shown.Definition.Span);
+        schedule.InputJson = Encoding.UTF8.GetString(shown.Input.Span);
         if (shown.ReplacedTerms is { } old)
             schedule.ChangedHeaders.Add(ScheduleMapping.ChangedHeaders(old.Headers, command.Terms?.Headers ?? default));
         return schedule;

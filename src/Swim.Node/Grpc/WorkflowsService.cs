@@ -202,6 +202,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             DocumentJson = Encoding.UTF8.GetString(shown.Definition.Span),
             ArgumentsJson = Encoding.UTF8.GetString(shown.Arguments.Span),
             Attempt = shown.Attempt,
+            CheckpointJson = Encoding.UTF8.GetString(shown.Checkpoint.Span),
             Headers = { JobMapping.HeadersOf(shown.Headers) },
         };
     }

@@ -58,6 +58,9 @@ internal static class PeerSamples
         new Forward(1, new DiscardSignalCommand("default", Workflow, "go", "1")),
         new ForwardAnswer(1, new RunStatus(default, 0, [], 0, [], 0, [], "", "") { DiscardedEvents = [("go", "1")] }),
         new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { ReplacedTerms = new JobTerms() }),
+        new Forward(1, new ScheduleCommand("default", "s", ScheduleAction.Get) { WithDocument = true }),
+        new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { Definition = "{}"u8.ToArray(), Input = "1"u8.ToArray() }),
+        new ForwardAnswer(1, new InputShown(default, default, "{}"u8.ToArray(), 1) { Checkpoint = "2"u8.ToArray() }),
         new Forward(1, new SubmitCommand(Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K)
         {
             Terms = new JobTerms { Policy = KeyPolicy.Replace, Call = new CallId(9, 1), ChainStart = new CallId(7, 1) },

@@ -51,7 +51,7 @@ internal static class Dispatches
         cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
 
     // A manual retry that keeps the idempotency key resumes from the failed attempt's checkpoint.
-    private static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
+    public static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
     {
         if (!cells.MayHave(CellKind.TaskCheckpoint)) return null;
         var first = Math.Max(Generations.OfKey(cells, task.Index, attempt.Generation), Generations.Since(cells, task, attempt.Generation));

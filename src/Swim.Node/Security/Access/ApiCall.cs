@@ -37,6 +37,9 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public Grants Grants { get; set; } = Grants.None;
 
+    /// <summary>The pools that this caller can't submit work for, whatever its grants are.</summary>
+    public ReservedPools? Reserved { get; init; }
+
     public string? Namespace { get; private set; }
 
     /// <summary>The workflow, member, key, token or pools.</summary>
@@ -67,6 +70,8 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public void RequireTools(IEnumerable<string> tools)
     {
+        if (Reserved is { } pools && tools.FirstOrDefault(pools.HasTool) is { } reserved)
+            throw Deny(Denial.Forbidden($"Only the application's own code can submit work for {reserved}, which {pools.Owner} added."));
         if (tools.FirstOrDefault(tool => !Grants.MayUse(tool)) is { } missing) throw Deny(Lacks($"the grant {missing}"));
     }
 

@@ -42,7 +42,12 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
     public Task InvokeHostedAsync(HttpContext http, MethodRule rule, RequestDelegate next)
     {
         var name = http.User.Identity?.Name ?? "application";
-        var call = new ApiCall(http, rule) { Name = name[..Math.Min(name.Length, NameLengthMax)], Grants = Grants.All };
+        var call = new ApiCall(http, rule)
+        {
+            Name = name[..Math.Min(name.Length, NameLengthMax)],
+            Grants = Grants.All,
+            Reserved = options.ReservedPools,
+        };
         return ServeAsync(call, next);
     }
 
@@ -59,7 +64,13 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
     /// <summary>For a call that a web page or a batch makes, with the rights of the request for that.</summary>
     public Task InvokeForAsync(ApiCall visitor, HttpContext http, MethodRule rule, RequestDelegate next)
     {
-        var call = new ApiCall(http, rule) { Token = visitor.Token, Name = visitor.Name, Grants = visitor.Grants };
+        var call = new ApiCall(http, rule)
+        {
+            Token = visitor.Token,
+            Name = visitor.Name,
+            Grants = visitor.Grants,
+            Reserved = visitor.Reserved,
+        };
         if (call.Grants.Role < rule.Role) call.Denied = call.Lacks($"the role {Grants.NameOf(rule.Role)}");
         return ServeAsync(call, next);
     }

@@ -1,0 +1,21 @@
+using Swim.V1;
+
+namespace Swim.Client.Enqueueing;
+
+/// <summary>An outbox for callers that have a <c>TransactionScope</c> but no database context. Each call uses a new context.</summary>
+internal interface IAmbientOutbox
+{
+    /// <summary>The type of the database context.</summary>
+    Type Context { get; }
+
+    /// <summary>Saves finished requests in the ambient transaction.</summary>
+    /// <exception cref="NotSupportedException">The context wouldn't take part in the transaction.</exception>
+    void Add(IEnumerable<(Guid Row, Submission Submission)> rows);
+
+    /// <summary>Saves the cancellation of a job key in the ambient transaction, and deletes the job's row if it still exists.</summary>
+    /// <exception cref="NotSupportedException">The context wouldn't take part in the transaction.</exception>
+    void Cancel(string key, Guid? row);
+
+    /// <summary>Returns the request in a row, or null. The rows of the ambient transaction are visible.</summary>
+    SubmitWorkflowRequest? Find(Guid row);
+}

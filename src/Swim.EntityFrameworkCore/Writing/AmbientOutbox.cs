@@ -1,0 +1,71 @@
+using System.Transactions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client;
+using Swim.Client.Enqueueing;
+using Swim.V1;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>Uses a context of its own, because saving the caller's context would also save the caller's other changes.</summary>
+internal sealed class AmbientOutbox(OutboxSetup setup, IServiceScopeFactory scopes) : IAmbientOutbox
+{
+    public Type Context => setup.Context;
+
+    private bool HasTenants => setup.Options.SelectTenant is not null;
+
+    public void Add(IEnumerable<(Guid Row, Submission Submission)> rows) => Save(db =>
+    {
+        foreach (var (row, submission) in rows) OutboxWriter.Of(db).AddRow(db, row, submission);
+    });
+
+    public void Cancel(string key, Guid? row) => Save(db =>
+    {
+        // Otherwise, a job from the same transaction could start before its cancellation arrives.
+        if (row is { } id) db.Set<SwimOutboxRow>().Where(one => one.Id == id).ExecuteDelete();
+        db.Cancel(key);
+    });
+
+    public SubmitWorkflowRequest? Find(Guid row)
+    {
+        if (HasTenants) return null;
+        var request = WithContext(db =>
+        {
+            // A provider that can't enlist throws inside a scope.
+            using var outside = TransactionState.Enlists(db) ? null : new TransactionScope(TransactionScopeOption.Suppress);
+            return db.Set<SwimOutboxRow>().Where(one => one.Id == row).Select(static one => one.Request).FirstOrDefault();
+        });
+        return request is null ? null : SubmitWorkflowRequest.Parser.ParseFrom(request);
+    }
+
+    private void Save(Action<DbContext> change)
+    {
+        if (HasTenants)
+            throw new NotSupportedException($"The outbox of {Context.Name} has a database per tenant, and this call names no tenant.");
+        WithContext(db =>
+        {
+            if (!TransactionState.Enlists(db))
+            {
+                throw new NotSupportedException(
+                    $"{Context.Name} can't take part in a TransactionScope, because it uses SQLite or 'Enlist=false'.");
+            }
+
+            change(db);
+            return db.SaveChanges();
+        });
+    }
+
+    private T WithContext<T>(Func<DbContext, T> use)
+    {
+        var scope = scopes.CreateAsyncScope();
+        try
+        {
+            return use((DbContext)scope.ServiceProvider.GetRequiredService(Context));
+        }
+        finally
+        {
+            // Dispose would throw for a service that is only IAsyncDisposable.
+            scope.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+    }
+}

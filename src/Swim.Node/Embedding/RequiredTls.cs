@@ -1,0 +1,28 @@
+using Swim.Client.Security;
+using Swim.Node.Configuration;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Makes sure that a node with <see cref="ReservedPools"/> authenticates its callers.</summary>
+internal static class RequiredTls
+{
+    /// <summary>Turns TLS on for a single instance. In a cluster, that would cut the node off, so it adds a fault instead.</summary>
+    public static NodeOptions Apply(NodeOptions options, ReservedPools pools, List<string> faults)
+    {
+        options = options with { ReservedPools = pools };
+        var hasGivenKeys = options.KeysFile is not null || options.Keys is not null || options.Join is not null;
+        var isInCluster = options.Seeds.Count > 0 || options.Discovery is not null || options.InitialMembers > 1;
+        if (options.Tls is null && !hasGivenKeys && !isInCluster)
+            return options with { Tls = TlsMode.On, Audit = options.Audit ?? NodeOptions.NoAudit };
+
+        // Instances that find each other in a table would each make a key of their own.
+        if (TlsOptions.ModeOf(options) != TlsMode.On || (options.Discovery is not null && !hasGivenKeys))
+        {
+            faults.Add(
+                $"{pools.Owner} requires TLS, because anyone who can submit a job could otherwise call any method of your application. "
+                + "Set Swim:Node:Tls to On, and give all instances the same Swim:Node:KeysFile or Swim:Node:Keys.");
+        }
+
+        return options;
+    }
+}
