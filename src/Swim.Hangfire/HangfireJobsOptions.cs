@@ -1,0 +1,78 @@
+using System.Reflection;
+using Hangfire.States;
+using Swim.Hangfire.Jobs;
+
+namespace Swim.Hangfire;
+
+/// <summary>Specifies which methods Hangfire jobs can call, and which queues this process serves.</summary>
+public sealed class HangfireJobsOptions
+{
+    private const int WorkersMax = 10_000;
+
+    internal HangfireJobsOptions()
+    {
+    }
+
+    /// <summary>Gets or sets a value indicating whether calls inside a <c>TransactionScope</c> take effect immediately.</summary>
+    /// <remarks>
+    /// By default, such a call is saved in the outbox, or throws if there is none. Set this property only if your previous storage didn't
+    /// take part in transactions either.
+    /// </remarks>
+    public bool IgnoreTransactions { get; set; }
+
+    /// <summary>Gets or sets the <c>DbContext</c> type whose outbox is used. Set it if you call <c>AddOutbox</c> for several.</summary>
+    public Type? OutboxContext { get; set; }
+
+    internal HashSet<Assembly> Assemblies { get; } = [];
+
+    internal HashSet<Type> Types { get; } = [];
+
+    internal List<ServerSetup> Servers { get; } = [];
+
+    /// <summary>Allows jobs to call the public methods, and to pass the types, of the assembly that contains a type.</summary>
+    /// <typeparam name="T">Any type in the assembly, such as <c>Program</c>.</typeparam>
+    /// <returns>The same options, so that you can chain calls.</returns>
+    public HangfireJobsOptions Allow<T>() => Allow(typeof(T).Assembly);
+
+    /// <summary>Allows jobs to call the public methods, and to pass the types, of an assembly.</summary>
+    /// <param name="assembly">One of your application's assemblies.</param>
+    /// <returns>The same options, so that you can chain calls.</returns>
+    public HangfireJobsOptions Allow(Assembly assembly)
+    {
+        ArgumentNullException.ThrowIfNull(assembly);
+        Assemblies.Add(assembly);
+        return this;
+    }
+
+    /// <summary>Allows a single type, without the rest of its assembly. Use this method for types of .NET or a library.</summary>
+    /// <param name="type">The type, or a generic type definition.</param>
+    /// <returns>The same options, so that you can chain calls.</returns>
+    public HangfireJobsOptions AllowType(Type type)
+    {
+        ArgumentNullException.ThrowIfNull(type);
+        Types.Add(type);
+        return this;
+    }
+
+    /// <summary>Runs the jobs of the <c>default</c> queue, with five workers per CPU core and at most 20.</summary>
+    /// <returns>The same options, so that you can chain calls.</returns>
+    public HangfireJobsOptions Serve() => Serve(Math.Min(5 * Environment.ProcessorCount, 20));
+
+    /// <summary>Runs jobs in this process. Call this method once for each <c>AddHangfireServer</c> call that it replaces.</summary>
+    /// <param name="workers">The number of jobs that run at the same time, from 1 to 10,000.</param>
+    /// <param name="queues">The queues that share these workers. If you pass none, the queue is <c>default</c>.</param>
+    /// <returns>The same options, so that you can chain calls.</returns>
+    /// <exception cref="ArgumentException">The number of workers is out of range, or a queue name is invalid.</exception>
+    public HangfireJobsOptions Serve(int workers, params string[] queues)
+    {
+        ArgumentNullException.ThrowIfNull(queues);
+        ArgumentOutOfRangeException.ThrowIfLessThan(workers, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(workers, WorkersMax - Servers.Sum(static server => server.Workers));
+        foreach (var queue in queues) Tools.CheckQueue(queue);
+        Servers.Add(new ServerSetup(workers, queues.Length > 0 ? [.. queues.Distinct()] : [EnqueuedState.DefaultQueue]));
+        return this;
+    }
+}
+
+/// <summary>One call of <c>Serve</c>.</summary>
+internal sealed record ServerSetup(int Workers, IReadOnlyList<string> Queues);

@@ -1,0 +1,59 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Hangfire;
+
+internal static partial class HangfireLog
+{
+    public const string Category = "Swim.Hangfire";
+
+    [LoggerMessage(2200, LogLevel.Information, "The import is waiting for these Hangfire servers to stop: {Servers}")]
+    public static partial void WaitingForServers(ILogger log, string servers);
+
+    [LoggerMessage(2201, LogLevel.Information,
+        "Imported {Queued} queued, {Delayed} delayed, {Awaiting} awaiting and {Recurring} recurring jobs from Hangfire")]
+    public static partial void Imported(ILogger log, int queued, int delayed, int awaiting, int recurring);
+
+    [LoggerMessage(2202, LogLevel.Information,
+        "Dry run: the import would move {Queued} queued, {Delayed} delayed, {Awaiting} awaiting and {Recurring} recurring jobs. "
+        + "{Failed} failed jobs and {Staying} others would stay in Hangfire's storage")]
+    public static partial void WouldImport(ILogger log, int queued, int delayed, int awaiting, int recurring, long failed, int staying);
+
+    [LoggerMessage(2203, LogLevel.Warning, "{Job} stays in Hangfire's storage. {Reason}")]
+    public static partial void Stays(ILogger log, string job, string reason);
+
+    [LoggerMessage(2204, LogLevel.Information,
+        "Nothing is left to import. {Failed} failed jobs and {Staying} others stay in Hangfire's storage")]
+    public static partial void ImportFinished(ILogger log, long failed, int staying);
+
+    [LoggerMessage(2205, LogLevel.Warning, "Moving jobs between Hangfire and Swim failed, and will be retried")]
+    public static partial void RoundFailed(ILogger log, Exception error);
+
+    [LoggerMessage(2206, LogLevel.Warning,
+        "Hangfire is configured with {Storage}, but nothing runs the jobs in it. Call ImportFromHangfire, or remove the storage")]
+    public static partial void StorageIgnored(ILogger log, string storage);
+
+    [LoggerMessage(2207, LogLevel.Information, "Swim still stores {Jobs} unfinished and {Recurring} recurring Hangfire jobs")]
+    public static partial void Remaining(ILogger log, int jobs, int recurring);
+
+    [LoggerMessage(2208, LogLevel.Warning,
+        "The cluster isn't available yet, so changes to recurring jobs will be saved after startup. Until then, TriggerJob finds only "
+        + "the recurring jobs that this process has added")]
+    public static partial void ChangesHeld(ILogger log, Exception error);
+
+    [LoggerMessage(2209, LogLevel.Error, "The change to recurring job '{RecurringJob}' wasn't saved. {Reason}")]
+    public static partial void ChangeLost(ILogger log, string recurringJob, string reason);
+
+    [LoggerMessage(2210, LogLevel.Warning, "Hangfire job {Job} is postponed, because a call to the cluster failed")]
+    public static partial void Postponed(ILogger log, string job, Exception error);
+
+    [LoggerMessage(2211, LogLevel.Warning, "The result of Hangfire job {Job} has {Length} characters, and wasn't stored")]
+    public static partial void ResultDropped(ILogger log, string job, int length);
+
+    [LoggerMessage(2212, LogLevel.Error,
+        "Continuation {Job} is still waiting, and won't start by itself. Retry workflow {Workflow}, or requeue or delete the "
+        + "continuation. {Reason}")]
+    public static partial void ContinuationStuck(ILogger log, string job, string workflow, string reason);
+
+    [LoggerMessage(2213, LogLevel.Warning, "Recurring job '{RecurringJob}' ran, but its last execution wasn't updated")]
+    public static partial void TriggerNotRecorded(ILogger log, string recurringJob, Exception error);
+}

@@ -1,0 +1,168 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Hangfire.Common;
+using Hangfire.Storage;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Linq;
+
+namespace Swim.Hangfire.Jobs;
+
+/// <summary>Checks the types that a job names before anything is deserialized, because deserializing a type runs its code.</summary>
+internal sealed class AllowList(HangfireJobsOptions options)
+{
+    private const int SignaturesMax = 10_000;
+    private const string TypeMember = "$type";
+
+    private static readonly HashSet<Type> Values =
+    [
+        typeof(object), typeof(string), typeof(decimal), typeof(Guid), typeof(Uri), typeof(DateTime), typeof(DateTimeOffset),
+        typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(Nullable<>), typeof(JToken), typeof(JObject), typeof(JArray),
+        typeof(JValue), typeof(global::Hangfire.ExceptionInfo),
+    ];
+
+    private readonly ConcurrentDictionary<(string, string, string?), bool> _allowedSignatures = new();
+
+    /// <exception cref="JobLoadException">The job is not allowed, or its method doesn't exist.</exception>
+    public Job Load(MethodCall call, IEnumerable<string?>? parameters = null)
+    {
+        try
+        {
+            CheckData(call, parameters ?? []);
+            var job = call.ToInvocation().DeserializeJob();
+            Require(job.Method.DeclaringType!);
+            return job;
+        }
+        catch (Exception error) when (error is not (JobLoadException or OutOfMemoryException))
+        {
+            throw new JobLoadException($"The job can't be loaded. {error.Message}", error);
+        }
+    }
+
+    /// <summary>Returns a job in the form of Hangfire's storage API, which reports a failure to load it instead of throwing.</summary>
+    public JobData DataOf(JobPayload payload, IReadOnlyDictionary<string, string?> parameters, string? state)
+    {
+        var data = new JobData
+        {
+            InvocationData = payload.Call.ToInvocation(),
+            CreatedAt = payload.CreatedAt,
+            ParametersSnapshot = parameters.ToDictionary(),
+            State = state,
+        };
+        try
+        {
+            data.Job = Load(payload.Call, parameters.Values);
+        }
+        catch (JobLoadException error)
+        {
+            data.LoadException = error;
+        }
+
+        return data;
+    }
+
+    /// <summary>Rejects a new job that could never run.</summary>
+    /// <exception cref="InvalidOperationException">The job is not allowed.</exception>
+    public void Check(Job job, MethodCall call, IEnumerable<string?> parameters)
+    {
+        Require(job.Method.DeclaringType!);
+        CheckData(call, parameters);
+    }
+
+    // Unless the application has set TypeNameHandling, "$type" is an ordinary property name.
+    private static bool AreTypeNamesRead()
+    {
+        try
+        {
+            return SerializationHelper.Deserialize<object>("""{"$type":"System.Object"}""", SerializationOption.User) is not JObject;
+        }
+        catch (JsonException)
+        {
+            // The application's own binder has rejected the name.
+            return true;
+        }
+    }
+
+    // This uses the same lenient parser as Hangfire, which accepts single quotes, comments and escaped names.
+    private static List<string> TypeNamesIn(string json)
+    {
+        var names = new List<string>();
+        using var reader = new JsonTextReader(new StringReader(json)) { MaxDepth = null, DateParseHandling = DateParseHandling.None };
+        try
+        {
+            for (var isTypeName = false; reader.Read();)
+            {
+                if (reader.TokenType == JsonToken.Comment) continue;
+                if (isTypeName && reader is { TokenType: JsonToken.String, Value: string name }) names.Add(name);
+                isTypeName = reader is { TokenType: JsonToken.PropertyName, Value: TypeMember };
+            }
+        }
+        catch (JsonReaderException)
+        {
+            // Hangfire stores some values as plain text, and can't read beyond this point either.
+        }
+
+        return names;
+    }
+
+    private static bool IsContainer(Type type) => type.Namespace switch
+    {
+        "System.Collections.Generic" or "System.Collections.ObjectModel" or "System.Collections.Immutable" => type.IsGenericType,
+        "System" => type.IsAssignableTo(typeof(System.Runtime.CompilerServices.ITuple)),
+        _ => false,
+    };
+
+    private static InvalidOperationException NotAllowed(Type type) => new(
+        $"Jobs aren't allowed to use {type}. In AddHangfireJobs, call Allow for its assembly ({type.Assembly.GetName().Name}) if that is "
+        + $"part of your application, or AllowType(typeof({type.Name})) if it is a library.");
+
+    private void CheckData(MethodCall call, IEnumerable<string?> parameters)
+    {
+        if (!_allowedSignatures.ContainsKey((call.Type, call.Method, call.ParameterTypes)))
+        {
+            CheckSignature(call);
+            if (_allowedSignatures.Count < SignaturesMax) _allowedSignatures[(call.Type, call.Method, call.ParameterTypes)] = true;
+        }
+
+        var arguments = MayNameTypes(call.Arguments) ? SerializationHelper.Deserialize<string?[]>(call.Arguments) : null;
+        var names = (arguments ?? []).Concat(parameters).Where(MayNameTypes).SelectMany(static json => TypeNamesIn(json!)).ToHashSet();
+        if (names.Count == 0 || !AreTypeNamesRead()) return;
+        foreach (var name in names) RequireData(TypeHelper.CurrentTypeResolver(name));
+
+        static bool MayNameTypes(string? json) =>
+            json is not null && (json.Contains(TypeMember, StringComparison.Ordinal) || json.Contains(@"\u", StringComparison.Ordinal));
+    }
+
+    private void CheckSignature(MethodCall call)
+    {
+        var type = TypeHelper.CurrentTypeResolver(call.Type);
+        Require(type);
+        var named = type.GetInterfaces().Prepend(type)
+            .SelectMany(static one => one.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static))
+            .Where(method => method.Name == call.Method).ToList();
+        var allowed = named.FindAll(method => IsAllowed(method.DeclaringType!));
+        if (named.Count > 0 && allowed.Count == 0) throw NotAllowed(named[0].DeclaringType!);
+
+        // The caller chooses the parameter types of a generic method. Those that a method declares are the application's own choice.
+        var declared = allowed.SelectMany(static method => method.GetParameters()).Select(static one => one.ParameterType).ToHashSet();
+        var given = SerializationHelper.Deserialize<string[]>(call.ParameterTypes) ?? [];
+        foreach (var parameter in given.Select(TypeHelper.CurrentTypeResolver).Except(declared)) RequireData(parameter);
+    }
+
+    private bool IsAllowed(Type type) => options.Assemblies.Contains(type.Assembly) || options.Types.Contains(type)
+        || (type.IsGenericType && options.Types.Contains(type.GetGenericTypeDefinition()));
+
+    private void Require(Type type)
+    {
+        if (!IsAllowed(type)) throw NotAllowed(type);
+        if (options.Types.Contains(type)) return;
+        foreach (var argument in type.GenericTypeArguments) RequireData(argument);
+    }
+
+    private void RequireData(Type type)
+    {
+        var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
+        if (type.IsArray) RequireData(type.GetElementType()!);
+        else if (!type.IsPrimitive && !type.IsEnum && !Values.Contains(definition) && !IsContainer(type)) Require(type);
+        else Array.ForEach(type.GenericTypeArguments, RequireData);
+    }
+}

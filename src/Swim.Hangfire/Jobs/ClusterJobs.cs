@@ -1,0 +1,87 @@
+using Grpc.Core;
+using Swim.Client;
+using Swim.Client.Jobs;
+using Swim.V1;
+
+namespace Swim.Hangfire.Jobs;
+
+/// <summary>Stores, finds and lists Hangfire jobs in the cluster.</summary>
+internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox)
+{
+    private const int PageSize = 1_000;
+
+    /// <summary>Stores a job, in the outbox if the caller has a transaction. Storing the same ID again changes nothing.</summary>
+    /// <returns>Whether the job has been replicated.</returns>
+    public bool Store(JobPayload payload, global::Hangfire.Common.Job job, string? resource)
+    {
+        var client = cluster.Client;
+        var request = client.Surroundings.Hooks.Apply(JobRequests.ForJob(payload, job, resource), client.Handlers);
+        var link = payload.Parent is { } parent ? new Link(payload.Id, parent.Id) : null;
+        if (outbox.IsInTransaction)
+        {
+            outbox.Add(payload.Id, request, link is null ? null : JobRequests.ForLink(link, parentRun: null));
+            return false;
+        }
+
+        // The link comes first, because a continuation without one would wait forever.
+        var isLinked = link is null || StoreLink(link, FindRun(link.Parent)?.WorkflowId);
+        return Submit(request) && isLinked;
+    }
+
+    /// <inheritdoc cref="JobRequests.ForLink"/>
+    public bool StoreLink(Link link, string? parentRun, string previousLink = "") =>
+        Submit(JobRequests.ForLink(link, parentRun, previousLink));
+
+    /// <summary>Returns the job with that ID from the cluster or the outbox, or null.</summary>
+    public StoredJob? Find(string id)
+    {
+        if (FindRun(id) is { } run) return Read(run);
+        if (outbox.Find(id) is { } payload) return new StoredJob(payload, null, null);
+        // The relay may have submitted and deleted the row between those two reads.
+        return JobIds.GuidOf(id) is not null && FindRun(id) is { } relayed ? Read(relayed) : null;
+    }
+
+    /// <summary>Returns the job that a workflow represents, or null if it has been deleted or is another kind of workflow.</summary>
+    public StoredJob? Read(string workflowId) => GetRun(workflowId) is { } run ? Read(run) : null;
+
+    /// <summary>Lists the workflows that have the adapter's label, with the newest first.</summary>
+    public IEnumerable<WorkflowSummary> List(string? queue, params WorkflowState[] states)
+    {
+        var request = new ListWorkflowsRequest
+        {
+            Labels = { queue is null ? Tools.QueueLabel : $"{Tools.QueueLabel}={queue}" },
+            States = { states },
+            PageSize = PageSize,
+        };
+        do
+        {
+            var page = cluster.Client.ListAsync(request).Block();
+            if (page.Incomplete) throw Incomplete("jobs");
+            foreach (var row in page.Workflows) yield return row;
+            request = new(request) { PageToken = page.NextPageToken };
+        }
+        while (request.PageToken.Length > 0);
+    }
+
+    public static SwimException Incomplete(string subject) => new(
+        StatusCode.Unavailable, "NO_REPLICA_REACHABLE", $"Some nodes that store {subject} didn't respond. Try again.", retryable: true);
+
+    private bool Submit(Submission submission) => submission.StartAsync(cluster.Client, CancellationToken.None).Block().Acked >= AckLevel.K;
+
+    private Workflow? FindRun(string id) =>
+        JobIds.IsPossible(id) && cluster.Client.FindAsync(JobIds.KeyOf(id)).Block() is { } found ? GetRun(found.Id) : null;
+
+    // Any submitter can choose a key or a label, but only the application can use the adapter's handlers.
+    private Workflow? GetRun(string workflowId) => cluster.Client.GetAsync(workflowId).BlockOrNull() is { } run
+        && run.Tasks is [.., { Id: JobDocument.TaskId } task] && Tools.QueueOf(task.Tool) is not null ? run : null;
+
+    private StoredJob? Read(Workflow run)
+    {
+        var request = new GetInputRequest { WorkflowId = run.WorkflowId, TaskId = JobDocument.TaskId };
+        if (cluster.Client.GetInputAsync(request).BlockOrNull() is not { } input) return null;
+        var progress = run.State == WorkflowState.Succeeded ? StoredJson.Read<JobProgress>(run.OutputJson)
+            : input.CheckpointJson.Length > 0 ? StoredJson.Read<PublicCheckpoint>(input.CheckpointJson).Progress
+            : null;
+        return new StoredJob(StoredJson.ReadArguments<JobPayload>(input.ArgumentsJson), run, progress);
+    }
+}

@@ -1,0 +1,111 @@
+using System.Diagnostics;
+using Hangfire.States;
+using Swim.Client.Jobs;
+using Swim.V1;
+
+namespace Swim.Hangfire.Jobs;
+
+/// <summary>Translates a state change from outside the job, such as <c>Delete</c> or <c>Requeue</c>, into calls to the cluster.</summary>
+internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, TransactionOutbox outbox)
+{
+    private const string Recreate = "Delete the job, and create a new one.";
+
+    private static readonly TimeSpan SettlingTimeout = TimeSpan.FromSeconds(15), PollPeriod = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Applies the state. <paramref name="queue"/> is the queue of an enqueued state.</summary>
+    public void Apply(StoredJob job, IState state, string? queue)
+    {
+        switch (state)
+        {
+            case DeletedState:
+                Delete(job);
+                break;
+            // Requeue always names the default queue.
+            case EnqueuedState when queue != job.Payload.Queue && queue != EnqueuedState.DefaultQueue:
+                throw new UnsupportedException($"moving a job from the queue '{job.Payload.Queue}' to '{queue}'", Recreate);
+            case EnqueuedState:
+                outbox.RequireNoTransaction("requeuing a job");
+                Requeue(job);
+                break;
+            case ScheduledState scheduled:
+                outbox.RequireNoTransaction("rescheduling a job");
+                Reschedule(job, scheduled.EnqueueAt);
+                break;
+            case FailedState { Exception: var cause }:
+                throw new UnsupportedException("failing a job from outside", $"The reason for the change was: {cause.Message}");
+            default:
+                throw new UnsupportedException($"changing a job to the state '{state.Name}'", "Use Delete, Requeue or Reschedule.");
+        }
+    }
+
+    /// <summary>Lets a continuation start. Repeating the call changes nothing.</summary>
+    public void Release(StoredJob child) =>
+        cluster.Client.SignalAsync(new() { WorkflowId = child.Run!.WorkflowId, Name = Tools.Release }).Block();
+
+    private void Delete(StoredJob job)
+    {
+        if (job.StateName == DeletedState.StateName) return;
+        if (job.Run is { FinishedUnixMs: > 0 } finished)
+        {
+            outbox.RequireNoTransaction("deleting a finished job");
+            cluster.Client.DeleteAsync(new() { WorkflowId = finished.WorkflowId }).BlockOrNull();
+        }
+        else if (outbox.IsInTransaction)
+        {
+            outbox.Cancel(job.Payload.Id);
+        }
+        else if (job.Run is null)
+        {
+            // This also cancels the job if its row arrives later.
+            cluster.Client.CancelByKeyAsync(JobIds.KeyOf(job.Payload.Id)).Block();
+        }
+        else if (cluster.Client.CancelAsync(job.Run.WorkflowId).Block().State is WorkflowState.Failed or WorkflowState.Succeeded)
+        {
+            // The job finished after it was read. The continuations of a failed job wait until it is gone.
+            cluster.Client.DeleteAsync(new() { WorkflowId = job.Run.WorkflowId }).BlockOrNull();
+        }
+    }
+
+    private void Requeue(StoredJob job)
+    {
+        if (job.StateName == ProcessingState.StateName)
+            throw new UnsupportedException("requeuing a job while it runs", "Delete the job first, and then requeue it.");
+        job = WaitFor(job, static one => one.Run is { State: not WorkflowState.Cancelling });
+        var handle = cluster.Client.Workflow(job.Run!.WorkflowId);
+        if (job.Run.FinishedUnixMs > 0)
+        {
+            var task = job.Run.State == WorkflowState.Succeeded ? JobDocument.TaskId : "";
+            cluster.Client.RetryAsync(new() { WorkflowId = handle.Id, TaskId = task }).Block();
+            // A job that was deleted before it was due starts waiting again.
+            if (!job.IsBeforeQueue) return;
+            job = WaitFor(job, static one => !one.IsBeforeQueue || one.Run!.Tasks[0].State == TaskState.Running);
+            if (!job.IsBeforeQueue) return;
+        }
+
+        if (job.StateName == AwaitingState.StateName) Release(job);
+        else if (job.StateName == ScheduledState.StateName) handle.RunNowAsync().Block();
+    }
+
+    private void Reschedule(StoredJob job, DateTime at)
+    {
+        job = WaitFor(job, static one => one.Run is not null);
+        if (job.StateName != ScheduledState.StateName)
+            throw new UnsupportedException($"rescheduling a job in the state '{job.StateName}'", Recreate);
+        if (!cluster.Client.Workflow(job.Run!.WorkflowId).RescheduleAsync(DateTime.SpecifyKind(at, DateTimeKind.Utc)).Block())
+            throw new InvalidOperationException($"Job {job.Payload.Id} wasn't rescheduled, because it has just become due or was deleted.");
+    }
+
+    private StoredJob WaitFor(StoredJob job, Func<StoredJob, bool> isReady)
+    {
+        var (id, begun) = (job.Payload.Id, Stopwatch.GetTimestamp());
+        while (!isReady(job))
+        {
+            if (Stopwatch.GetElapsedTime(begun) > SettlingTimeout)
+                throw new TimeoutException($"Job {id} is still in the outbox, or is still being cancelled. Try again later.");
+            Thread.Sleep(PollPeriod);
+            job = jobs.Find(id) ?? throw new InvalidOperationException($"Job {id} has just been deleted.");
+        }
+
+        return job;
+    }
+}

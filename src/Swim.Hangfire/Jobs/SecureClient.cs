@@ -1,0 +1,55 @@
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client;
+using Swim.V1;
+
+namespace Swim.Hangfire.Jobs;
+
+/// <summary>Provides the Swim client, provided that its cluster lets only the application submit Hangfire jobs.</summary>
+internal sealed class SecureClient(IServiceProvider services)
+{
+    private const long CheckPeriodMs = 60_000;
+
+    private long _checkedUntilMs;
+
+    /// <summary>Gets the client. It is created on first use, because that can start the application's node.</summary>
+    /// <exception cref="SwimException">The node that this worker or client calls doesn't require TLS, or is unavailable.</exception>
+    public SwimClient Client
+    {
+        get
+        {
+            var client = field ??= services.GetRequiredService<SwimClient>();
+            // The application's own node doesn't start without TLS.
+            if (client.Surroundings.Nodes is not null || Environment.TickCount64 < Volatile.Read(ref _checkedUntilMs)) return client;
+            if (client.StatusAsync().Block().Tls != "on")
+            {
+                throw new SwimException(
+                    StatusCode.FailedPrecondition, "TLS_REQUIRED",
+                    "AddHangfireJobs requires TLS, because anyone who can submit a job could otherwise call any method of your "
+                    + "application. Start the nodes with TLS on, and give this process a token.", retryable: false);
+            }
+
+            Volatile.Write(ref _checkedUntilMs, Environment.TickCount64 + CheckPeriodMs);
+            return client;
+        }
+    }
+
+    /// <summary>Returns the workflow of an attempt, after checking that an authenticated caller submitted it directly.</summary>
+    /// <remarks>
+    /// Child workflows and steps are written by handlers and workflow methods, which may pass on what their own callers sent. A workflow
+    /// without a submitter was stored before the cluster had TLS.
+    /// </remarks>
+    /// <exception cref="TaskFailedException">The workflow may not be the application's own.</exception>
+    public Workflow Verify(TaskContext task)
+    {
+        var run = Client.GetAsync(task.WorkflowId, task.Namespace).Block();
+        var isAuthenticated = run.SubmittedBy.Length > 0 || Client.Surroundings.Nodes is ISimulatedNodes;
+        return isAuthenticated && run.ParentId.Length == 0 && task.TaskId == Swim.Client.Jobs.JobDocument.TaskId ? run : throw Foreign();
+    }
+
+    public static TaskFailedException Foreign() => new(
+        "NOT_A_HANGFIRE_JOB", "This handler runs only jobs that were created through Hangfire's API, on a cluster with TLS.")
+    {
+        Retryable = false,
+    };
+}

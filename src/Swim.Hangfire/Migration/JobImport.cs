@@ -1,0 +1,177 @@
+using System.Collections.Concurrent;
+using Hangfire;
+using Hangfire.Common;
+using Hangfire.States;
+using Hangfire.Storage;
+using Swim.Client;
+using Swim.Hangfire.Jobs;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Migration;
+
+/// <summary>
+/// Moves the unfinished jobs of the old storage into the cluster. A job is deleted there only after its copy has been replicated, and
+/// copying it again changes nothing. So the import can be interrupted anywhere, and several instances can run it at the same time.
+/// </summary>
+internal sealed class JobImport(SwimStorage storage)
+{
+    private const int BatchSize = 200, Threads = 4;
+
+    // A job that is locked now is left for the next pass.
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(100);
+
+    private JobStorage Old => storage.Old.Storage!;
+
+    /// <summary>Makes one pass. <paramref name="mayContinue"/> is asked before each batch.</summary>
+    public void Run(ImportReport report, Func<bool> mayContinue)
+    {
+        using var old = Old.GetConnection();
+        MoveAll(OldJobList.Independent(Old, old), report, mayContinue);
+        var awaiting = OldJobList.Awaiting(Old, old);
+        var parents = new Dictionary<string, string>();
+        foreach (var id in awaiting)
+        {
+            if (old.GetStateData(id) is { Name: "Awaiting" } state) parents[id] = state.Data["ParentId"];
+        }
+
+        // A continuation moves after its parent, so that it stays wherever the parent stays.
+        var children = parents.ToLookup(static child => child.Value, static child => child.Key);
+        var generation = parents.Where(child => !parents.ContainsKey(child.Value)).Select(static child => child.Key).ToList();
+        while (generation.Count > 0)
+        {
+            MoveAll([.. generation.Select(static id => (id, (string?)null))], report, mayContinue);
+            generation = [.. generation.SelectMany(id => children[id])];
+        }
+    }
+
+    private static string Describe(string id) => $"Job {id}";
+
+    private static (IState State, ImportedKind Kind)? ReadState(StateData state, Job job) => state.Name switch
+    {
+        "Enqueued" => (new EnqueuedState(state.Data["Queue"]), ImportedKind.Queued),
+        "Processing" => (new EnqueuedState(job.Queue), ImportedKind.Queued),
+        "Scheduled" => (new ScheduledState(JobHelper.DeserializeDateTime(state.Data["EnqueueAt"])), ImportedKind.Delayed),
+        "Awaiting" => (ReadAwaiting(state.Data), ImportedKind.Awaiting),
+        _ => null,
+    };
+
+    private static AwaitingState ReadAwaiting(IDictionary<string, string> data) => new(
+        data["ParentId"],
+        SerializationHelper.Deserialize<IState>(data["NextState"], SerializationOption.TypedInternal),
+        Enum.Parse<JobContinuationOptions>(data["Options"]));
+
+    private void MoveAll(List<(string Id, string? Queue)> jobs, ImportReport report, Func<bool> mayContinue)
+    {
+        foreach (var batch in jobs.Chunk(BatchSize))
+        {
+            if (!mayContinue())
+            {
+                report.IsUnfinished = true;
+                return;
+            }
+
+            var pending = new ConcurrentQueue<(string Id, string? Queue)>(batch);
+            var threads = Enumerable.Range(0, Math.Min(Threads, batch.Length)).Select(_ => Task.Factory.StartNew(
+                () => MovePending(pending, report), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+            Task.WhenAll(threads).GetAwaiter().GetResult();
+        }
+    }
+
+    private void MovePending(ConcurrentQueue<(string Id, string? Queue)> pending, ImportReport report)
+    {
+        using var old = Old.GetConnection();
+        while (pending.TryDequeue(out var job))
+        {
+            try
+            {
+                using var _ = report.IsDryRun ? null : old.AcquireDistributedJobLock(job.Id, LockTimeout);
+                if (Move(old, job.Id, job.Queue, report) is { } reason) report.Staying[Describe(job.Id)] = reason;
+            }
+            catch (DistributedLockTimeoutException)
+            {
+                report.IsUnfinished = true;
+            }
+        }
+    }
+
+    // Returns why the job stays, or null if it has moved, will move later, or no longer needs to.
+    private string? Move(IStorageConnection old, string id, string? queue, ImportReport report)
+    {
+        if (old.GetStateData(id) is not { Name: "Enqueued" or "Processing" or "Scheduled" or "Awaiting" } state) return null;
+        if (old.GetJobData(id) is not { } data) return null;
+        if (data.LoadException is { } unloadable) return $"It can't be loaded: {unloadable.InnerException?.Message}";
+        if (state.Name == AwaitingState.StateName && WhyParentStays(old, state.Data["ParentId"], report) is { } reason) return reason;
+        var parameters = Old.GetMonitoringApi().JobDetails(id)?.Properties ?? new Dictionary<string, string>();
+
+        JobPayload payload;
+        ImportedKind kind;
+        try
+        {
+            (payload, kind) = PayloadOf(id, data, parameters, state, queue);
+            JobRequests.ForJob(payload, data.Job, storage.Pipeline.ResourceOf(storage, new BackgroundJob(id, data.Job, data.CreatedAt)));
+        }
+        catch (Exception error) when (error is not (SwimException or OutOfMemoryException))
+        {
+            // This includes whatever the application's filters throw.
+            return error.Message;
+        }
+
+        if (report.IsDryRun) report.Count(kind);
+        return report.IsDryRun ? null : Copy(old, payload, data.Job, kind, report);
+    }
+
+    private string? Copy(IStorageConnection old, JobPayload payload, Job job, ImportedKind kind, ImportReport report)
+    {
+        bool isReplicated;
+        try
+        {
+            isReplicated = NewJobs.Store(storage, payload, job);
+        }
+        catch (SwimException rejected) when (rejected.Code is SwimErrorCodes.KeyTaken or SwimErrorCodes.InvalidArgument)
+        {
+            return rejected.Message;
+        }
+
+        // The key may belong to a job with the same ID from another database, or to a workflow that isn't a Hangfire job.
+        var copy = storage.Jobs.Find(payload.Id)?.Payload;
+        if (copy?.CreatedAt != payload.CreatedAt || copy.Call.Method != payload.Call.Method)
+            return $"The key '{JobIds.KeyOf(payload.Id)}' belongs to another workflow, or to one that has been deleted.";
+        if (!isReplicated)
+        {
+            report.IsUnfinished = true;
+            return null;
+        }
+
+        // Filters would start the job's continuations in the old storage.
+        OldStorage.Apply(Old, old, payload.Id, new DeletedState { Reason = OldStorage.MovedReason });
+        report.Count(kind);
+        return null;
+    }
+
+    private (JobPayload Payload, ImportedKind Kind) PayloadOf(
+        string id, JobData data, IDictionary<string, string> parameters, StateData stored, string? queue)
+    {
+        if (!JobIds.IsPossible(id)) throw new FormatException("Its ID is too long, or contains a control character.");
+        var (state, kind) = ReadState(stored, data.Job)!.Value;
+        var call = data.InvocationData is { } original ? MethodCall.Of(original) with { Queue = data.Job.Queue } : MethodCall.Of(data.Job);
+        var kept = parameters.Where(static one => one.Key != SwimConnection.ContinuationsParameter)
+            .ToDictionary(static one => one.Key, static string? (one) => one.Value);
+        storage.Allowed.Check(data.Job, call, kept.Values);
+        var createdAt = data.CreatedAt.Kind == DateTimeKind.Local ? data.CreatedAt.ToUniversalTime() : data.CreatedAt;
+        var payload = new JobPayload(id, call, DateTime.SpecifyKind(createdAt, DateTimeKind.Utc), kept);
+        if (stored.Name == EnqueuedState.StateName) queue = JobPipeline.QueueOf(data.Job, stored.Data["Queue"]);
+        return (NewJobs.InState(storage, payload, data.Job, state, kind == ImportedKind.Queued ? queue : null), kind);
+    }
+
+    private string? WhyParentStays(IStorageConnection old, string parent, ImportReport report)
+    {
+        if (report.Staying.ContainsKey(Describe(parent))) return $"Its parent, job {parent}, stays there too.";
+        if (storage.Jobs.Find(parent) is not null) return null;
+        return OldStorage.StateIn(old, parent) switch
+        {
+            { Name: "Failed" } => $"Its parent, job {parent}, has failed. Requeue or delete the parent.",
+            { } state when !OldStorage.IsMoved(state) || storage.Jobs.Find(parent) is not null => null,
+            _ => $"Its parent, job {parent}, no longer exists.",
+        };
+    }
+}

@@ -1,0 +1,134 @@
+using Microsoft.Extensions.Logging;
+using Swim.Client.Chores;
+using Swim.Hangfire.Startup;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Migration;
+
+/// <summary>Saves the recurring jobs from before startup, and then runs the import or the way back, with their log and health.</summary>
+internal sealed class MigrationChore(
+    SwimStorage storage, MigrationPlan plan, StorageSwitch startup, JobImport jobs, RecurringImport recurring, WayBack wayBack,
+    ILoggerFactory loggers) : Chore
+{
+    private const int LoggedJobsMax = 100;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+
+    private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
+    private readonly HashSet<string> _loggedJobs = [];
+
+    // What was logged last, so that an unchanged situation isn't logged in every round.
+    private object? _logged;
+    private string? _failure, _staying;
+
+    public override TimeSpan Period => plan.Import.Interval;
+
+    protected override string? Problem => _failure ?? storage.Recurring.Rejection ?? _staying;
+
+    public override Task<TimeSpan?> RunAsync(CancellationToken cancel) =>
+        plan.Direction == MigrationDirection.None && !storage.Recurring.HasHeldChanges
+            ? Task.FromResult<TimeSpan?>(null)
+            : Task.Factory.StartNew(() => RunRound(cancel), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private TimeSpan? RunRound(CancellationToken cancel)
+    {
+        try
+        {
+            startup.WaitUntilStarted(cancel);
+            storage.Recurring.SaveHeldChanges();
+            var isUnfinished = plan.Direction switch
+            {
+                MigrationDirection.Import when plan.Import.DryRun => Preview(cancel),
+                MigrationDirection.Import => Import(cancel),
+                MigrationDirection.Return => Return(),
+                _ => false,
+            };
+            _failure = null;
+            return isUnfinished ? RetryDelay : null;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The old storage can throw anything.
+            if (!cancel.IsCancellationRequested && error.Message != _failure) HangfireLog.RoundFailed(_log, error);
+            _failure = error.Message;
+            return RetryDelay;
+        }
+    }
+
+    private bool Preview(CancellationToken cancel)
+    {
+        // Reading every job puts load on the storage, so it is done once per start.
+        if (_logged is ImportReport) return false;
+        var report = RunPass(isDryRun: true, () => !cancel.IsCancellationRequested);
+        if (report.IsUnfinished) return true;
+        var failed = CountFailed();
+        HangfireLog.WouldImport(
+            _log, report[ImportedKind.Queued], report[ImportedKind.Delayed], report[ImportedKind.Awaiting], report[ImportedKind.Recurring],
+            failed, report.Staying.Count);
+        _logged = report;
+        return false;
+    }
+
+    private bool Import(CancellationToken cancel)
+    {
+        if (storage.Old.LiveServers() is [_, ..] servers)
+        {
+            var names = string.Join(", ", servers.Order(StringComparer.Ordinal));
+            if (IsNews(names)) HangfireLog.WaitingForServers(_log, names);
+            return true;
+        }
+
+        var report = RunPass(isDryRun: false, () => !cancel.IsCancellationRequested && storage.Old.LiveServers().Count == 0);
+        _staying = report.Staying.IsEmpty ? null : $"{report.Staying.Count} jobs can't be imported from Hangfire. Warning 2203 says why.";
+        // Lists shift while their jobs move, so only a pass that moves nothing proves that nothing is left.
+        if (report.HasMoved) _logged = null;
+        if (report.HasMoved || report.IsUnfinished) return true;
+        var left = (Failed: CountFailed(), Staying: report.Staying.Count);
+        if (IsNews(left)) HangfireLog.ImportFinished(_log, left.Failed, left.Staying);
+        return false;
+    }
+
+    private bool Return()
+    {
+        var remaining = wayBack.Run();
+        if (IsNews(remaining)) HangfireLog.Remaining(_log, remaining.Jobs, remaining.Recurring);
+        return false;
+    }
+
+    private ImportReport RunPass(bool isDryRun, Func<bool> mayContinue)
+    {
+        var report = new ImportReport(isDryRun);
+        try
+        {
+            // Recurring jobs come first, because their next occurrence shouldn't wait for a large backlog.
+            recurring.Run(report, mayContinue);
+            jobs.Run(report, mayContinue);
+            return report;
+        }
+        finally
+        {
+            Log(report);
+        }
+    }
+
+    private void Log(ImportReport report)
+    {
+        foreach (var (job, reason) in report.Staying)
+        {
+            if (_loggedJobs.Count < LoggedJobsMax && _loggedJobs.Add(job)) HangfireLog.Stays(_log, job, reason);
+        }
+
+        if (report.IsDryRun || !report.HasMoved) return;
+        HangfireLog.Imported(
+            _log, report[ImportedKind.Queued], report[ImportedKind.Delayed], report[ImportedKind.Awaiting], report[ImportedKind.Recurring]);
+    }
+
+    private long CountFailed() => storage.Old.Storage!.GetMonitoringApi().FailedCount();
+
+    private bool IsNews(object situation)
+    {
+        var isNews = !situation.Equals(_logged);
+        _logged = situation;
+        return isNews;
+    }
+}

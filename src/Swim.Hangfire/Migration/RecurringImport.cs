@@ -1,0 +1,68 @@
+using Hangfire;
+using Hangfire.Storage;
+using Swim.Client;
+using Swim.Hangfire.Recurring;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Migration;
+
+/// <summary>
+/// Moves recurring jobs from the old storage to schedules. A schedule creates no jobs while the old storage has its recurring job, so an
+/// interrupted import leaves exactly one of the two in charge.
+/// </summary>
+internal sealed class RecurringImport(SwimStorage storage)
+{
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(100), IgnorableAfter = TimeSpan.FromMinutes(1);
+
+    public void Run(ImportReport report, Func<bool> mayContinue)
+    {
+        using var old = storage.Old.Storage!.GetConnection();
+        foreach (var id in old.GetAllItemsFromSet(SwimConnection.RecurringSet))
+        {
+            try
+            {
+                if (!mayContinue())
+                {
+                    report.IsUnfinished = true;
+                    return;
+                }
+
+                using var _ = report.IsDryRun ? null : OldStorage.LockRecurringJob(old, id, LockTimeout);
+                if (OldStorage.RecurringJobIn(old, id) is { } hash) Move(old, id, hash, report);
+            }
+            catch (DistributedLockTimeoutException)
+            {
+                report.IsUnfinished = true;
+            }
+        }
+    }
+
+    private static DateTime? OverdueTimeOf(RecurringEntry entry) => entry.NextExecution is { } next && next <= DateTime.UtcNow
+        && (entry.Payload.Misfire != MisfireHandlingMode.Ignorable || DateTime.UtcNow - next < IgnorableAfter) ? next : null;
+
+    private void Move(IStorageConnection old, string id, Dictionary<string, string> hash, ImportReport report)
+    {
+        try
+        {
+            var entry = RecurringHash.Read(id, hash);
+            entry = entry with { Payload = entry.Payload with { LastExecution = entry.LastExecution, LastJobId = entry.LastJobId } };
+            storage.Recurring.Store.Validate(entry);
+            if (!report.IsDryRun) Copy(entry);
+        }
+        catch (Exception error) when (error is not (SwimException { Retryable: true } or OutOfMemoryException))
+        {
+            report.Staying[$"Recurring job '{id}'"] = error.GetBaseException().Message;
+            return;
+        }
+
+        if (!report.IsDryRun) OldStorage.RemoveRecurringJob(old, id);
+        report.Count(ImportedKind.Recurring);
+    }
+
+    // The schedule is saved first, so that each occurrence is either overdue here or still to come there.
+    private void Copy(RecurringEntry entry)
+    {
+        storage.Recurring.Store.Save(entry, keepsHistory: false);
+        if (OverdueTimeOf(entry) is { } time) Occurrences.CreateJob(storage, entry.Payload, Occurrence.At(entry.Payload.Id, time));
+    }
+}

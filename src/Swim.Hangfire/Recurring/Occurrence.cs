@@ -1,0 +1,44 @@
+using System.Globalization;
+using Swim.Hangfire.Jobs;
+using Swim.V1;
+
+namespace Swim.Hangfire.Recurring;
+
+/// <summary>One run of a recurring job's schedule. The job's ID follows from the run, so repeating the run creates no second job.</summary>
+/// <param name="JobId">The ID of the job.</param>
+/// <param name="Time">When the job was due, in UTC.</param>
+/// <param name="Cause">What started the run.</param>
+internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause Cause)
+{
+    private const string ManualPrefix = "by-hand-", CreatedPrefix = "job-";
+
+    public static string RequestIdOf(string jobId) => CreatedPrefix + jobId;
+
+    /// <summary>Returns the scheduled occurrence at that time. The import derives the same job ID for an overdue occurrence.</summary>
+    public static Occurrence At(string recurringId, DateTime time) =>
+        new(JobIds.Derive($"{recurringId}\n{new DateTimeOffset(time).ToUnixTimeSeconds()}"), time, OccurrenceCause.Schedule);
+
+    /// <summary>Reads the key of a run, which ends with its time or the ID of its trigger. Returns null for another workflow.</summary>
+    public static Occurrence? Of(string recurringId, Workflow run)
+    {
+        var prefix = $"schedule/{ScheduleStore.NameOf(recurringId)}/";
+        if (!run.Key.StartsWith(prefix, StringComparison.Ordinal)) return null;
+        var (tick, created) = (run.Key[prefix.Length..], StoredJob.TimeOf(run.CreatedUnixMs));
+        if (tick.StartsWith(ManualPrefix + CreatedPrefix, StringComparison.Ordinal))
+            return new(tick[(ManualPrefix + CreatedPrefix).Length..], created, OccurrenceCause.TriggerJob);
+        return DateTimeOffset.TryParse(tick, CultureInfo.InvariantCulture, out var time)
+            ? At(recurringId, time.UtcDateTime)
+            : new(JobIds.Derive(run.Key), created, OccurrenceCause.SwimTrigger);
+    }
+}
+
+internal enum OccurrenceCause
+{
+    Schedule,
+
+    /// <summary>A trigger through Swim's dashboard or API.</summary>
+    SwimTrigger,
+
+    /// <summary>Hangfire's <c>TriggerJob</c>, which has already created the job. The run only records it.</summary>
+    TriggerJob,
+}

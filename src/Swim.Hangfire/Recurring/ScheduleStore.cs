@@ -1,0 +1,131 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Hangfire;
+using Swim.Client.Flows.Compiling;
+using Swim.Client.Jobs;
+using Swim.Client.Syntax;
+using Swim.Hangfire.Jobs;
+using Swim.V1;
+
+namespace Swim.Hangfire.Recurring;
+
+/// <summary>Stores recurring jobs as schedules. Each occurrence runs a short task that creates the job.</summary>
+internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed)
+{
+    private const string PlainPrefix = "hf:", HashedPrefix = "hf.";
+    private const int ReadableLengthMax = 36, PageSize = 1_000;
+
+    /// <summary>Returns the name of a recurring job's schedule. An ID that can't be part of a name is hashed.</summary>
+    public static string NameOf(string id) => ScheduleSyntax.IsName(PlainPrefix + id)
+        ? PlainPrefix + id
+        : $"{HashedPrefix}{string.Concat(id.Take(ReadableLengthMax).Select(static unit => char.IsAsciiLetterOrDigit(unit) ? unit : '-'))}"
+            + $".{JobIds.HashOf(id)}";
+
+    public RecurringEntry? Find(string id) => Get(NameOf(id)) is { } schedule ? EntryOf(schedule) : null;
+
+    public List<RecurringEntry> List()
+    {
+        var request = new ListSchedulesRequest { NameContains = "hf", PageSize = PageSize };
+        var entries = new List<RecurringEntry>();
+        do
+        {
+            var page = cluster.Client.ListSchedulesAsync(request).Block();
+            if (page.Incomplete) throw ClusterJobs.Incomplete("recurring jobs");
+            entries.AddRange(page.Schedules.Select(schedule => Get(schedule.Name)).OfType<Schedule>().Select(EntryOf));
+            request = new(request) { PageToken = page.NextPageToken };
+        }
+        while (request.PageToken.Length > 0);
+        return entries;
+    }
+
+    /// <summary>Creates or replaces a schedule. Saving the same definition again writes nothing.</summary>
+    /// <param name="entry">The recurring job.</param>
+    /// <param name="keepsHistory">Whether an existing schedule keeps its creation time and its last execution on Hangfire.</param>
+    public void Save(RecurringEntry entry, bool keepsHistory)
+    {
+        var payload = entry.Payload;
+        if (Get(NameOf(payload.Id)) is { } schedule)
+        {
+            var old = StoredJson.ReadInput<RecurringPayload>(schedule.InputJson);
+            if (keepsHistory)
+                payload = payload with { CreatedAt = old.CreatedAt, LastExecution = old.LastExecution, LastJobId = old.LastJobId };
+            if (payload == old && CronOf(schedule) == entry.Cron) return;
+        }
+
+        cluster.Client.SaveScheduleAsync(RequestOf(entry with { Payload = payload }), [], CancellationToken.None).Block();
+    }
+
+    /// <summary>Throws what <see cref="Save"/> would throw, without saving anything.</summary>
+    public void Validate(RecurringEntry entry) =>
+        cluster.Client.SaveScheduleAsync(new(RequestOf(entry)) { DryRun = true }, [], CancellationToken.None).Block();
+
+    public void Remove(string id)
+    {
+        if (Get(NameOf(id)) is not null) cluster.Client.DeleteScheduleAsync(new() { Name = NameOf(id) }).BlockOrNull();
+    }
+
+    public void RecordTrigger(string id, string jobId) =>
+        cluster.Client.TriggerScheduleAsync(new() { Name = NameOf(id), RequestId = Occurrence.RequestIdOf(jobId) }).Block();
+
+    private static string CronOf(Schedule schedule) => ScheduleSyntax.Split(schedule.Cron).Expression;
+
+    // Any submitter can choose a schedule's name, but only the application can use the adapter's handler.
+    private static bool IsRecurringJob(Schedule schedule)
+    {
+        if (schedule.DocumentJson.Length == 0) return false;
+        using var document = JsonDocument.Parse(schedule.DocumentJson, new JsonDocumentOptions { MaxDepth = 1_000 });
+        return document.RootElement.TryGetProperty("tasks", out var tasks) && tasks.GetArrayLength() == 1
+            && tasks[0].TryGetProperty("tool", out var tool) && tool.ValueEquals(Tools.Occurrence);
+    }
+
+    private Schedule? Get(string name) =>
+        cluster.Client.GetScheduleAsync(new() { Name = name, WithDocument = true }).BlockOrNull() is { } schedule
+        && IsRecurringJob(schedule) ? schedule : null;
+
+    private RecurringEntry EntryOf(Schedule schedule)
+    {
+        var payload = StoredJson.ReadInput<RecurringPayload>(schedule.InputJson);
+        var entry = new RecurringEntry(payload, CronOf(schedule))
+        {
+            NextExecution = schedule.NextTicks is [var next, ..]
+                ? DateTimeOffset.Parse(next, CultureInfo.InvariantCulture).UtcDateTime
+                : null,
+            LastExecution = payload.LastExecution,
+            LastJobId = payload.LastJobId,
+        };
+        if (schedule.LastRunId.Length == 0) return entry;
+        var run = cluster.Client.GetAsync(schedule.LastRunId).BlockOrNull();
+        return entry with
+        {
+            LastExecution = StoredJob.TimeOf(schedule.LastRunUnixMs),
+            LastJobId = run is null ? null : Occurrence.Of(payload.Id, run)?.JobId,
+        };
+    }
+
+    private CreateScheduleRequest RequestOf(RecurringEntry entry)
+    {
+        var (payload, client) = (entry.Payload, cluster.Client);
+        var job = allowed.Load(payload.Call);
+        var task = JobRequests.TaskOf(Tools.Occurrence, JobDocument.UsualAttempts);
+        var request = new CreateScheduleRequest
+        {
+            Name = NameOf(payload.Id),
+            Replace = true,
+            Cron = ScheduleSyntax.InDialect(ScheduleSyntax.Hangfire, entry.Cron),
+            TimeZone = payload.TimeZoneId,
+            Overlap = Spelling.Of<ScheduleOverlap>(ScheduleOverlap.Allow),
+            CatchUp = Spelling.Of<ScheduleCatchUp>(payload.Misfire switch
+            {
+                MisfireHandlingMode.Strict => ScheduleCatchUp.All,
+                MisfireHandlingMode.Ignorable => ScheduleCatchUp.None,
+                _ => ScheduleCatchUp.Latest,
+            }),
+            Document = Spelling.TextOf(JobRequests.DocumentOf($"Enqueue {JobRequests.NameOf(job)}", task)),
+            Format = "json",
+            InputJson = Encoding.UTF8.GetString(StoredJson.InputOf(payload, JobRequests.ArgumentsOf(job, payload.Call))),
+        };
+        client.Surroundings.Hooks.AddFailureHandler(request, client.Handlers);
+        return request;
+    }
+}

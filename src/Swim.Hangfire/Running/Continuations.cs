@@ -1,0 +1,81 @@
+using System.Text.Json;
+using Hangfire.States;
+using Microsoft.Extensions.Logging;
+using Swim.Client;
+using Swim.Client.Jobs;
+using Swim.Hangfire.Jobs;
+using Swim.Hangfire.Startup;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Running;
+
+/// <summary>
+/// Runs links. A continuation is stored under its own key and waits for a signal, so it can be found and deleted like any job. Its link is
+/// a Swim continuation of the parent, and sends that signal or deletes the job. A link is idempotent.
+/// </summary>
+internal sealed class Continuations(SwimStorage storage, StorageSwitch startup, ILoggerFactory loggers)
+{
+    /// <summary>The reason that Hangfire gives when it deletes a continuation.</summary>
+    public const string ConditionNotMet = "Continuation condition was not met";
+
+    private const int PollSecondsMax = 600;
+
+    private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
+
+    public void Run(JsonElement arguments, TaskContext task)
+    {
+        startup.WaitUntilStarted(task.CancellationToken);
+        storage.Cluster.Verify(task);
+        var link = StoredJson.ReadArguments<Link>(arguments);
+        var child = storage.Jobs.Find(link.Child) is { Run: not null } stored
+            ? stored
+            : throw Missing($"Continuation {link.Child} isn't in the cluster yet. If ContinueJobWith threw, it never will be.");
+        if (child.StateName != AwaitingState.StateName) return;
+
+        using var connection = new SwimConnection(storage);
+        var parent = connection.Read(link.Parent, static job => new Parent(job.StateName, job.Run?.WorkflowId), InOld)
+            ?? storage.Old.StateOnWayBack(link.Parent) switch { { } state => new Parent(state, null), null => null }
+            ?? throw Missing($"Job {link.Parent}, the parent of {link.Child}, has been deleted or is still in an outbox.");
+        if (parent.State == SucceededState.StateName || parent.State == DeletedState.StateName) Settle(child, parent.State);
+        else if (parent.WorkflowId is not null) storage.Jobs.StoreLink(link, parent.WorkflowId, task.WorkflowId);
+        else throw task.Snooze(TimeSpan.FromSeconds(Math.Min(task.Attempt, PollSecondsMax)));
+
+        Parent InOld(global::Hangfire.Storage.IStorageConnection old) => new(old.GetStateData(link.Parent).Name, null);
+    }
+
+    /// <summary>Handles a link that failed. Swim fails it when its parent is deleted or expires after failing.</summary>
+    public void OnLinkFailed(JobFailure failure, TaskContext task)
+    {
+        startup.WaitUntilStarted(task.CancellationToken);
+        if (JobRequests.ChildOf(failure.Key) is not { } id || storage.Jobs.Find(id) is not { } child) return;
+        if (child.StateName != AwaitingState.StateName) return;
+        if (failure.Code != "PARENT_FAILED" || storage.Jobs.Find(child.Payload.Parent!.Id) is not null)
+        {
+            HangfireLog.ContinuationStuck(_log, id, failure.Id, failure.Message);
+            return;
+        }
+
+        Settle(child, DeletedState.StateName);
+    }
+
+    private static TaskFailedException Missing(string message) => new("JOB_NOT_FOUND", message);
+
+    private void Settle(StoredJob child, string parentState)
+    {
+        var parent = child.Payload.Parent!;
+        if (parentState == SucceededState.StateName ? parent.AfterSuccess : parent.AfterDeletion)
+        {
+            // The filters for the change to the next state run in the job's own attempt, where its class is sure to exist.
+            storage.Changes.Release(child);
+            return;
+        }
+
+        using var connection = new SwimConnection(storage);
+        var deleted = new DeletedState { Reason = ConditionNotMet };
+        storage.Pipeline.StateChanger.ChangeState(
+            new StateChangeContext(storage, connection, child.Payload.Id, deleted, AwaitingState.StateName));
+    }
+
+    /// <summary>The state of a parent, and its workflow unless it is in an outbox or the old storage.</summary>
+    private sealed record Parent(string State, string? WorkflowId);
+}

@@ -1,0 +1,220 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Hangfire;
+using Hangfire.Common;
+using Hangfire.Server;
+using Hangfire.States;
+using Hangfire.Storage;
+using Microsoft.Extensions.Logging;
+using Swim.Client;
+using Swim.Hangfire.Jobs;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Running;
+
+/// <summary>
+/// One attempt of a job. Hangfire's filters elect each state, as they would on its server. The states exist only in this process, and the
+/// last one becomes the attempt's outcome.
+/// </summary>
+internal sealed class JobAttempt : IJobCancellationToken, IDisposable
+{
+    private const int StateChangeTries = 10, ResultLengthMax = 256 * 1024, StateBytesMax = 15 * 1024, StateValueLengthMax = 512;
+
+    // The performer adds this item when a server filter cancels the job.
+    private const string CancelledItem = "X_HF_Canceled";
+
+    private static readonly TimeSpan DelayMax = TimeSpan.FromDays(366), CancellationTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly SwimStorage _storage;
+    private readonly SwimConnection _connection;
+    private readonly LocalJob _job;
+    private readonly V1.Task _run;
+    private readonly TaskContext _task;
+    private readonly ILogger _log;
+
+    public JobAttempt(SwimStorage storage, JobPayload payload, V1.Task run, TaskContext task, ILogger log)
+    {
+        (_storage, _run, _task, _log) = (storage, run, task, log);
+        var progress = task.CheckpointJson.Length > 0 ? StoredJson.Read<PublicCheckpoint>(task.CheckpointJson).Progress : null;
+        _job = new LocalJob(payload)
+        {
+            // After a manual retry, the job keeps its parameters but starts from its queue.
+            State = progress?.Generation == run.Generation ? progress.State
+                : run.Generation == 0 ? StoredJob.FirstStateOf(payload)
+                : StoredJob.Describe(new EnqueuedState(payload.Queue)),
+        };
+        foreach (var (name, value) in progress?.Parameters ?? []) _job.Set(name, value);
+        _job.OnChanged = SaveProgress;
+        _connection = new SwimConnection(storage);
+        _connection.Add(_job);
+    }
+
+    public CancellationToken ShutdownToken => _task.CancellationToken;
+
+    private JobPayload Payload => _job.Payload;
+
+    private bool IsDeleted => _task.Outbox?.CancelReason == "CANCELLED";
+
+    public JsonElement Run()
+    {
+        // The previous attempt ended in this state, but was interrupted before the cluster had cancelled the job.
+        if (_job.State!.Name == DeletedState.StateName) throw CancelInCluster();
+        _storage.RunningJob.Value = _job;
+
+        IState? state = null;
+        if (_job.State.Name == AwaitingState.StateName) state = Change(StoredJob.NextStateOf(Payload));
+        else if (_job.State.Name == ScheduledState.StateName) state = Change(new EnqueuedState(Payload.Queue));
+        if (state is null or EnqueuedState) state = Change(NewProcessingState(_run.Executor, _task.WorkflowId));
+        if (state is ProcessingState) state = Change(Perform());
+        return End(state);
+    }
+
+    public void ThrowIfCancellationRequested()
+    {
+        if (IsDeleted) throw new JobAbortedException();
+        ShutdownToken.ThrowIfCancellationRequested();
+    }
+
+    public void Dispose()
+    {
+        _job.OnChanged = null;
+        _connection.Dispose();
+    }
+
+    // Filters test for this type, whose constructor isn't public.
+    [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
+    private static extern ProcessingState NewProcessingState(string serverId, string workerId);
+
+    // A filter that throws is tried again, as on Hangfire's server. If it keeps throwing, the job fails without filters, and so without a
+    // retry, because its method may already have run.
+    private IState Change(IState state)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                return _storage.Pipeline.StateChanger.ChangeState(new StateChangeContext(_storage, _connection, Payload.Id, state)
+                {
+                    ServerId = _run.Executor,
+                });
+            }
+            catch (Exception error) when (error is not OutOfMemoryException)
+            {
+                if (tries == StateChangeTries || UnsupportedException.In(error) is not null)
+                    throw Fail(error, $"A filter threw while the state was changed to '{state.Name}'.");
+                ShutdownToken.WaitHandle.WaitOne(TimeSpan.FromSeconds(tries - 1));
+                ShutdownToken.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
+    private IState Perform()
+    {
+        var data = _connection.GetJobData(Payload.Id)!;
+        PassParentOutcome(data.Job);
+        var job = new BackgroundJob(Payload.Id, data.Job, data.CreatedAt, _job.Parameters);
+        var context = new PerformContext(_storage, _connection, job, this);
+        var (latency, begun) = (DateTime.UtcNow - data.CreatedAt, Stopwatch.GetTimestamp());
+        _connection.Lock = (resource, timeout) => TakeLock(job, resource, timeout);
+        try
+        {
+            ThrowIfCancellationRequested();
+            var result = _storage.Pipeline.Performer.Perform(context);
+            // A job that was deleted while it ran stays deleted, even if its method ignored the token.
+            if (IsDeleted) throw new JobAbortedException();
+            return context.Items.TryGetValue(CancelledItem, out var filter)
+                ? new DeletedState { Reason = $"Canceled by filter '{filter}'" }
+                : new SucceededState(result, (long)latency.TotalMilliseconds, (long)Stopwatch.GetElapsedTime(begun).TotalMilliseconds);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // A deletion or shutdown has interrupted the method, which isn't a failure and uses up no retry.
+            if (IsDeleted || ShutdownToken.IsCancellationRequested) throw new OperationCanceledException(null, error, ShutdownToken);
+            if (error is JobAbortedException) return new DeletedState { Reason = "The job threw JobAbortedException." };
+            if (UnsupportedException.In(error) is { } unsupported) throw Fail(unsupported, "The job uses an unsupported feature.");
+            var cause = error is JobPerformanceException { InnerException: { } inner } ? inner : error;
+            return new FailedState(cause, _run.Executor) { Reason = "An exception occurred during performance of the job." };
+        }
+    }
+
+    // The job's concurrency key already keeps other jobs in Swim out.
+    private IDisposable? TakeLock(BackgroundJob job, string resource, TimeSpan timeout) =>
+        resource == _storage.Pipeline.ResourceOf(_storage, job)
+            ? _storage.Old.LockWhileServersRun(resource, timeout)
+            : throw SwimConnection.LockRefused(resource);
+
+    // These are the parameters of [FromResult] and [FromException]. They can be large, so they stay out of the checkpoint.
+    private void PassParentOutcome(Job job)
+    {
+        if (Payload.Parent is null || !job.Method.GetParameters().Any(static one => one.IsDefined(typeof(FromParameterAttribute)))) return;
+        var parent = _connection.GetStateData(Payload.Parent.Id);
+        if (parent?.Name == SucceededState.StateName && parent.Data.TryGetValue("Result", out var result))
+            Payload.Parameters["AntecedentResult"] = result;
+        else if (parent?.Name == DeletedState.StateName)
+            Payload.Parameters["AntecedentException"] = parent.Data.TryGetValue("Exception", out var exception) ? exception : "OCE";
+    }
+
+    private JsonElement End(IState state)
+    {
+        if (state is SucceededState) return Output();
+        SaveProgress();
+        throw state switch
+        {
+            FailedState failed => Failure(failed.Exception, retryAfter: null),
+            ScheduledState scheduled => Postpone(DateTime.SpecifyKind(scheduled.EnqueueAt, DateTimeKind.Utc) - DateTime.UtcNow),
+            EnqueuedState => Postpone(TimeSpan.Zero),
+            DeletedState => CancelInCluster(),
+            _ => Fail(new UnsupportedException($"the state '{state.Name}' after a job has started", "Change the filter that elects it.")),
+        };
+    }
+
+    private JsonElement Output()
+    {
+        if (_job.State!.Data.TryGetValue("Result", out var result) && result.Length > ResultLengthMax && _job.State.Data.Remove("Result"))
+            HangfireLog.ResultDropped(_log, Payload.Id, result.Length);
+        return StoredJson.Write(new JobProgress(_run.Generation, _job.State, _job.Changed));
+    }
+
+    private Exception Postpone(TimeSpan delay)
+    {
+        if (delay > DelayMax)
+            return Fail(new UnsupportedException("postponing a started job for over 366 days", "Schedule a new job instead."));
+        delay = TimeSpan.FromMilliseconds(Math.Max(0, Math.Ceiling(delay.TotalMilliseconds)));
+        return _job.Failure is { } failure ? Failure(failure, delay) : _task.Snooze(delay);
+    }
+
+    private TaskFailedException Fail(Exception error, string? reason = null)
+    {
+        _job.State = StoredJob.Describe(new FailedState(error, _run.Executor) { Reason = reason });
+        SaveProgress();
+        return Failure(error, retryAfter: null);
+    }
+
+    private static TaskFailedException Failure(Exception error, TimeSpan? retryAfter) =>
+        new(error.GetType().Name, error.Message, error) { Retryable = retryAfter is not null, RetryAfter = retryAfter ?? default };
+
+    // An attempt can't end as cancelled by itself.
+    private Exception CancelInCluster()
+    {
+        _storage.Cluster.Client.CancelAsync(_task.WorkflowId, _task.Namespace).Block();
+        return ShutdownToken.WaitHandle.WaitOne(CancellationTimeout)
+            ? new OperationCanceledException(ShutdownToken)
+            : _task.Snooze(default);
+    }
+
+    private void SaveProgress()
+    {
+        var state = _job.State!;
+        if (StoredJson.SizeOf(state) > StateBytesMax)
+        {
+            var shortened = state.Data.Take(4).ToDictionary(static entry => entry.Key, static entry => Shorten(entry.Value));
+            state = new StateData { Name = state.Name, Reason = Shorten(state.Reason), Data = shortened };
+        }
+
+        _task.Checkpoint(StoredJson.Write(new PublicCheckpoint(new JobProgress(_run.Generation, state, _job.Changed))));
+
+        static string? Shorten(string? text) => text?[..Math.Min(text.Length, StateValueLengthMax)];
+    }
+}

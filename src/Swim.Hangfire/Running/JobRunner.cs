@@ -1,0 +1,46 @@
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using Swim.Client;
+using Swim.Hangfire.Jobs;
+using Swim.Hangfire.Startup;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Running;
+
+/// <summary>Admits an attempt: it waits for the application's startup and a worker, and checks where the job came from.</summary>
+internal sealed class JobRunner(SwimStorage storage, Workers workers, StorageSwitch startup, ILoggerFactory loggers)
+{
+    private static readonly TimeSpan OutageDelay = TimeSpan.FromSeconds(5);
+
+    private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
+
+    public JsonElement Run(JsonElement arguments, TaskContext task)
+    {
+        startup.WaitUntilStarted(task.CancellationToken);
+        var server = workers.Take(Tools.QueueOf(task.HandlerName)!, task.CancellationToken);
+        try
+        {
+            var run = storage.Cluster.Verify(task);
+            var job = StoredJson.ReadArguments<JobPayload>(arguments);
+            if (run.Key != JobIds.KeyOf(job.Id)) throw SecureClient.Foreign();
+            using var attempt = new JobAttempt(storage, job, run.Tasks[^1], task, _log);
+            return attempt.Run();
+        }
+        catch (SwimException outage)
+        {
+            // This is one of the adapter's own calls. What the job's method throws has become a state by now.
+            HangfireLog.Postponed(_log, task.WorkflowId, outage);
+            throw task.Snooze(OutageDelay);
+        }
+        catch (Exception error) when (error is not (TaskFailedException or TaskSnoozedException or OperationCanceledException)
+            && !Client.OutOfMemory.Caused(error))
+        {
+            // Swim would retry this without a delay, a thousand times.
+            throw new TaskFailedException(error.GetType().Name, error.Message, error) { Retryable = false };
+        }
+        finally
+        {
+            workers.Return(server);
+        }
+    }
+}

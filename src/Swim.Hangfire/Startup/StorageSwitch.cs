@@ -1,0 +1,121 @@
+using Hangfire;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Swim.Client;
+using Swim.Hangfire.Migration;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Startup;
+
+/// <summary>Makes Swim the current storage once the application has configured Hangfire, and keeps the storage that it replaces.</summary>
+internal sealed class StorageSwitch(
+    SwimStorage storage, MigrationPlan plan, StartupChecks checks, IServiceProvider services, ILoggerFactory loggers,
+    IHostApplicationLifetime? lifetime = null) : IHostedLifecycleService
+{
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public static void AddTo(IServiceCollection services)
+    {
+        // AddHangfire runs the application's callback, which sets the current storage, when this service is first resolved.
+        var configure = services.LastOrDefault(static service => service.ServiceType == typeof(IGlobalConfiguration));
+        var registered = services.LastOrDefault(static service => service.ServiceType == typeof(JobStorage) && !service.IsKeyedService);
+        services.RemoveAll<IGlobalConfiguration>().RemoveAll<JobStorage>();
+        services.AddSingleton(provider =>
+        {
+            var configuration = configure?.ImplementationFactory?.Invoke(provider) as IGlobalConfiguration;
+            provider.GetRequiredService<StorageSwitch>().Install(OwnStorageOf(registered, provider));
+            return configuration ?? GlobalConfiguration.Configuration;
+        });
+        services.AddSingleton(static provider =>
+        {
+            provider.GetRequiredService<IGlobalConfiguration>();
+            return provider.GetRequiredService<StorageSwitch>().InCharge;
+        });
+        services.AddSingleton(new StartupChecks(services)).AddSingleton<StorageSwitch>();
+        services.AddHostedService(static provider => provider.GetRequiredService<StorageSwitch>());
+    }
+
+    private JobStorage InCharge => plan.LeavesHangfireInCharge ? storage.Old.Storage ?? throw NoOldStorage() : storage;
+
+    /// <summary>Blocks until the application has started, because its jobs may depend on any of its startup code.</summary>
+    public void WaitUntilStarted(CancellationToken cancel) => _started.Task.Wait(cancel);
+
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        services.GetRequiredService<IGlobalConfiguration>();
+        Install(null);
+        checks.Run(services, plan.LeavesHangfireInCharge);
+        return Task.CompletedTask;
+    }
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (BuildTime.IsNow) return;
+        try
+        {
+            await Task.Run(() => storage.Cluster.Client, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SwimException outage) when (outage.Retryable)
+        {
+            // A worker or client may start before its cluster. Each later call checks the cluster's TLS mode first.
+        }
+    }
+
+    // A Startup class configures the application only while the web server starts.
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        Install(null);
+        if (plan.Direction != MigrationDirection.None && storage.Old.Storage is null) throw NoOldStorage();
+        if (plan.Direction == MigrationDirection.None && storage.Old.Storage is { } ignored)
+            HangfireLog.StorageIgnored(loggers.CreateLogger(HangfireLog.Category), ignored.GetType().Name);
+        if (!plan.LeavesHangfireInCharge) StartupChecks.CheckFilters();
+        if (lifetime is null) OnStarted();
+        else lifetime.ApplicationStarted.Register(OnStarted);
+        return Task.CompletedTask;
+    }
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // Hangfire's own registration only returns the current storage.
+    private static JobStorage? OwnStorageOf(ServiceDescriptor? registered, IServiceProvider provider) => registered switch
+    {
+        { ImplementationInstance: JobStorage instance } => instance,
+        { ImplementationFactory: { } create } when !StartupChecks.IsFromHangfire(create.Method.Module.Assembly) =>
+            (JobStorage)create(provider),
+        _ => null,
+    };
+
+    private static JobStorage? CurrentStorage()
+    {
+        try
+        {
+            return JobStorage.Current;
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private static InvalidOperationException NoOldStorage() => new(
+        "ImportFromHangfire and ReturnToHangfire need Hangfire's storage. Keep the call that configures it, such as UsePostgreSqlStorage.");
+
+    private void Install(JobStorage? registered)
+    {
+        storage.Old.Storage ??= registered ?? (CurrentStorage() is { } current and not SwimStorage ? current : null);
+        if (!plan.LeavesHangfireInCharge) JobStorage.Current = storage;
+    }
+
+    private void OnStarted()
+    {
+        storage.Recurring.OnStarted();
+        _started.TrySetResult();
+        services.GetRequiredService<MigrationChore>().Wake();
+    }
+}

@@ -1,0 +1,67 @@
+using Hangfire;
+using Hangfire.Client;
+using Hangfire.Common;
+using Hangfire.Server;
+using Hangfire.States;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Hangfire.Jobs;
+
+namespace Swim.Hangfire.Storage;
+
+/// <summary>Provides Hangfire's own components, configured as its server would configure them, and asks filters about a new job.</summary>
+internal sealed class JobPipeline(IServiceProvider services)
+{
+    public IBackgroundJobFactory Factory => field ??= services.GetService<IBackgroundJobFactory>() ?? new BackgroundJobFactory(Filters);
+
+    public IBackgroundJobStateChanger StateChanger =>
+        field ??= services.GetService<IBackgroundJobStateChanger>() ?? new BackgroundJobStateChanger(Filters);
+
+    // Without a task scheduler, the performer abandons an asynchronous method when its token is cancelled.
+    public IBackgroundJobPerformer Performer => field ??= services.GetService<IBackgroundJobPerformer>()
+        ?? new BackgroundJobPerformer(Filters, services.GetService<JobActivator>() ?? JobActivator.Current, TaskScheduler.Default);
+
+    private IJobFilterProvider Filters => field ??= services.GetService<IJobFilterProvider>() ?? JobFilterProviders.Providers;
+
+    /// <summary>Returns the queue that Hangfire uses for an enqueued state.</summary>
+    public static string QueueOf(Job job, string stateQueue) =>
+        stateQueue == EnqueuedState.DefaultQueue ? job.Queue ?? stateQueue : stateQueue;
+
+    /// <summary>Returns the name of the lock that the job's <c>[DisableConcurrentExecution]</c> takes, or null.</summary>
+    public string? ResourceOf(SwimStorage storage, BackgroundJob job)
+    {
+        // Only the attribute knows the name, so it is run with a connection that records the lock instead of taking it.
+        var resources = new HashSet<string>();
+        foreach (var filter in FiltersOf<DisableConcurrentExecutionAttribute>(job.Job))
+        {
+            using var connection = new SwimConnection(storage) { Lock = Record };
+            filter.OnPerforming(new PerformingContext(new PerformContext(storage, connection, job, new JobCancellationToken(false))));
+        }
+
+        return resources.Count <= 1 ? resources.SingleOrDefault() : throw new UnsupportedException(
+            $"several [DisableConcurrentExecution] locks on {JobRequests.NameOf(job.Job)}", "Use one resource name for all of them.");
+
+        IDisposable? Record(string resource, TimeSpan timeout)
+        {
+            resources.Add(resource);
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Returns the queue that a waiting job will enter. Hangfire elects it when the wait ends, but Swim stores it with the job, so the
+    /// election is tried now and its other effects are discarded.
+    /// </summary>
+    public string ElectQueue(SwimStorage storage, JobPayload payload, Job job, string oldState, string queue)
+    {
+        using var connection = new SwimConnection(storage);
+        connection.Add(new LocalJob(payload) { Created = job });
+        using var transaction = connection.CreateWriteTransaction();
+        var candidate = new BackgroundJob(payload.Id, job, payload.CreatedAt, payload.Parameters);
+        var election = new ElectStateContext(
+            new ApplyStateContext(storage, connection, transaction, candidate, new EnqueuedState(queue), oldState));
+        foreach (var filter in FiltersOf<IElectStateFilter>(job)) filter.OnStateElection(election);
+        return QueueOf(job, (election.CandidateState as EnqueuedState)?.Queue ?? queue);
+    }
+
+    private IEnumerable<T> FiltersOf<T>(Job job) => Filters.GetFilters(job).Select(static filter => filter.Instance).OfType<T>();
+}

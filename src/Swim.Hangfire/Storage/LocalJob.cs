@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Hangfire.Common;
+using Hangfire.States;
+using Hangfire.Storage;
+using Swim.Hangfire.Jobs;
+
+namespace Swim.Hangfire.Storage;
+
+/// <summary>A job whose state and parameters are in this process: it is being created, or an attempt is running it.</summary>
+internal sealed class LocalJob(JobPayload payload)
+{
+    // The parameters share the 32 KiB of a checkpoint with the state.
+    private const int ChangedBytesMax = 16 * 1024;
+
+    private readonly ConcurrentDictionary<string, string?> _changed = new();
+
+    public JobPayload Payload => payload;
+
+    /// <summary>The caller's own job while it is being created. It is null in an attempt.</summary>
+    public Job? Created { get; init; }
+
+    /// <summary>Null until the first state is committed.</summary>
+    public StateData? State { get; set; }
+
+    /// <summary>The exception of the latest failed state, even if a filter replaced that state.</summary>
+    public Exception? Failure { get; set; }
+
+    /// <summary>The awaiting state that Hangfire's continuation filter accepted, even if the filter then replaced it.</summary>
+    public AwaitingState? Awaited { get; set; }
+
+    /// <summary>Called after each change to the parameters.</summary>
+    public Action? OnChanged { get; set; }
+
+    public Dictionary<string, string?> Changed => new(_changed);
+
+    public Dictionary<string, string?> Parameters => StoredJob.Merge(payload.Parameters, Changed);
+
+    public string? Get(string name) => _changed.TryGetValue(name, out var value) ? value : payload.Parameters.GetValueOrDefault(name);
+
+    public void Set(string name, string? value)
+    {
+        if (Get(name) == value) return;
+        if (Created is null && StoredJson.SizeOf(StoredJob.Merge(Changed, new() { [name] = value })) > ChangedBytesMax)
+        {
+            throw new UnsupportedException(
+                $"more than {ChangedBytesMax / 1024} KiB of parameters that a running job sets", $"Keep '{name}' in your own database.");
+        }
+
+        _changed[name] = value;
+        OnChanged?.Invoke();
+    }
+}

@@ -1,0 +1,262 @@
+using System.Globalization;
+using Hangfire.Common;
+using Hangfire.States;
+using Hangfire.Storage;
+using Hangfire.Storage.Monitoring;
+using Swim.Hangfire.Jobs;
+using Swim.V1;
+
+namespace Swim.Hangfire.Storage;
+
+/// <summary>Serves Hangfire's monitoring API from the cluster's lists. Counts page through a list, so they grow with it.</summary>
+internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
+{
+    private const int TopJobs = 5;
+
+    public override JobDetailsDto? JobDetails(string jobId)
+    {
+        using var connection = new SwimConnection(storage);
+        return connection.Read(jobId, DetailsOf, _ => storage.Old.Storage!.GetMonitoringApi().JobDetails(jobId));
+    }
+
+    public override IList<QueueWithTopEnqueuedJobsDto> Queues()
+    {
+        var queued = Rows(EnqueuedState.StateName).ToLookup(QueueOf);
+        return
+        [
+            .. queued.Select(static jobs => jobs.Key).Union(Servers().SelectMany(static server => server.Queues))
+                .Order(StringComparer.Ordinal)
+                .Select(queue => new QueueWithTopEnqueuedJobsDto
+                {
+                    Name = queue,
+                    Length = queued[queue].Count(),
+                    FirstJobs = Page(queued[queue], 0, TopJobs, ToEnqueued),
+                }),
+        ];
+    }
+
+    // A job records the node that it was assigned to, so each node with workers counts as one server.
+    public override IList<ServerDto> Servers() =>
+    [
+        .. storage.Cluster.Client.WorkersAsync().Block().Groups
+            .Where(static group => group.Workers > 0 && Tools.QueueOf(group.Pool) is not null)
+            .GroupBy(static group => group.NodeId)
+            .Select(static node => new ServerDto
+            {
+                Name = node.Key,
+                Queues = [.. node.Select(static group => Tools.QueueOf(group.Pool)).Distinct()],
+                WorkersCount = node.Max(static group => group.Slots),
+                StartedAt = DateTime.UtcNow,
+                Heartbeat = DateTime.UtcNow,
+            }),
+    ];
+
+    public override StatisticsDto GetStatistics()
+    {
+        var counts = storage.Jobs.List(null).CountBy(static row => (State: StateOf(row), row.Activity)).ToList();
+        return new StatisticsDto
+        {
+            Servers = Servers().Count,
+            Queues = Queues().Count,
+            Recurring = storage.Recurring.ListIds().Count,
+            Enqueued = Count(EnqueuedState.StateName),
+            Scheduled = Count(ScheduledState.StateName),
+            Awaiting = Count(AwaitingState.StateName),
+            Processing = Count(ProcessingState.StateName),
+            Succeeded = Count(SucceededState.StateName),
+            Failed = Count(FailedState.StateName),
+            Deleted = Count(DeletedState.StateName),
+            Retries = counts.Where(static count => count.Key.Activity == WorkflowActivity.Retrying).Sum(static count => count.Value),
+        };
+
+        long Count(string state) => counts.Where(count => count.Key.State == state).Sum(static count => count.Value);
+    }
+
+    public IEnumerable<string> RetryingIds() => Rows(ScheduledState.StateName)
+        .Where(static row => row.Activity == WorkflowActivity.Retrying)
+        .Select(row => storage.Jobs.Read(row.WorkflowId)?.Payload.Id).OfType<string>();
+
+    public override JobList<EnqueuedJobDto> EnqueuedJobs(string queue, int from, int perPage) =>
+        Page(Rows(EnqueuedState.StateName, queue), from, perPage, ToEnqueued);
+
+    // A job goes straight from its queue to a worker.
+    public override JobList<FetchedJobDto> FetchedJobs(string queue, int from, int perPage) => new([]);
+
+    public override JobList<ProcessingJobDto> ProcessingJobs(int from, int count) =>
+        Page(Rows(ProcessingState.StateName), from, count, static row => new ProcessingJobDto
+        {
+            Job = row.Data.Job,
+            LoadException = row.Data.LoadException,
+            InvocationData = row.Data.InvocationData,
+            StateData = row.State.Data,
+            ServerId = row["ServerId"],
+            StartedAt = row.Time("StartedAt"),
+        });
+
+    public override JobList<ScheduledJobDto> ScheduledJobs(int from, int count) =>
+        Page(Rows(ScheduledState.StateName), from, count, static row => new ScheduledJobDto
+        {
+            Job = row.Data.Job,
+            LoadException = row.Data.LoadException,
+            InvocationData = row.Data.InvocationData,
+            StateData = row.State.Data,
+            EnqueueAt = row.Time("EnqueueAt") ?? default,
+            ScheduledAt = row.Time("ScheduledAt"),
+        });
+
+    public override JobList<AwaitingJobDto> AwaitingJobs(int from, int count) =>
+        Page(Rows(AwaitingState.StateName), from, count, row => new AwaitingJobDto
+        {
+            Job = row.Data.Job,
+            LoadException = row.Data.LoadException,
+            InvocationData = row.Data.InvocationData,
+            StateData = row.State.Data,
+            AwaitingAt = row.Data.CreatedAt,
+            ParentStateName = storage.Jobs.Find(row["ParentId"] ?? "")?.StateName,
+        });
+
+    public override JobList<SucceededJobDto> SucceededJobs(int from, int count) =>
+        Page(Rows(SucceededState.StateName), from, count, static row => new SucceededJobDto
+        {
+            Job = row.Data.Job,
+            LoadException = row.Data.LoadException,
+            InvocationData = row.Data.InvocationData,
+            StateData = row.State.Data,
+            Result = row["Result"],
+            TotalDuration = row.Number("Latency") + row.Number("PerformanceDuration"),
+            SucceededAt = row.Time("SucceededAt"),
+        });
+
+    public override JobList<FailedJobDto> FailedJobs(int from, int count) =>
+        Page(Rows(FailedState.StateName), from, count, static row => new FailedJobDto
+        {
+            Job = row.Data.Job,
+            LoadException = row.Data.LoadException,
+            InvocationData = row.Data.InvocationData,
+            StateData = row.State.Data,
+            Reason = row.State.Reason,
+            FailedAt = row.Time("FailedAt"),
+            ExceptionType = row["ExceptionType"],
+            ExceptionMessage = row["ExceptionMessage"],
+            ExceptionDetails = row["ExceptionDetails"],
+        });
+
+    public override JobList<DeletedJobDto> DeletedJobs(int from, int count) =>
+        Page(Rows(DeletedState.StateName), from, count, static row => new DeletedJobDto
+        {
+            Job = row.Data.Job,
+            LoadException = row.Data.LoadException,
+            InvocationData = row.Data.InvocationData,
+            StateData = row.State.Data,
+            DeletedAt = row.Time("DeletedAt"),
+        });
+
+    public override long EnqueuedCount(string queue) => Rows(EnqueuedState.StateName, queue).LongCount();
+
+    public override long FetchedCount(string queue) => 0;
+
+    public override long ScheduledCount() => Rows(ScheduledState.StateName).LongCount();
+
+    public override long AwaitingCount() => Rows(AwaitingState.StateName).LongCount();
+
+    public override long ProcessingCount() => Rows(ProcessingState.StateName).LongCount();
+
+    public override long SucceededListCount() => Rows(SucceededState.StateName).LongCount();
+
+    public override long FailedCount() => Rows(FailedState.StateName).LongCount();
+
+    public override long DeletedListCount() => Rows(DeletedState.StateName).LongCount();
+
+    public override IDictionary<DateTime, long> SucceededByDatesCount() => ByDay(SucceededState.StateName);
+
+    public override IDictionary<DateTime, long> FailedByDatesCount() => ByDay(FailedState.StateName);
+
+    public override IDictionary<DateTime, long> DeletedByDatesCount() => ByDay(DeletedState.StateName);
+
+    public override IDictionary<DateTime, long> HourlySucceededJobs() => ByHour(SucceededState.StateName);
+
+    public override IDictionary<DateTime, long> HourlyFailedJobs() => ByHour(FailedState.StateName);
+
+    public override IDictionary<DateTime, long> HourlyDeletedJobs() => ByHour(DeletedState.StateName);
+
+    private static string QueueOf(WorkflowSummary row) => row.Labels[Tools.QueueLabel];
+
+    private static string StateOf(WorkflowSummary row) => StoredJob.StateOf(
+        row.State, row.Activity, isAwaiting: row.Labels.ContainsKey(Tools.ParentLabel) && row.TasksDone == 0);
+
+    private static EnqueuedJobDto ToEnqueued(Row row) => new()
+    {
+        Job = row.Data.Job,
+        LoadException = row.Data.LoadException,
+        InvocationData = row.Data.InvocationData,
+        StateData = row.State.Data,
+        State = row.State.Name,
+        EnqueuedAt = row.Time("EnqueuedAt"),
+    };
+
+    // Finished jobs are listed newest first, and the others in the order in which they are due.
+    private IEnumerable<WorkflowSummary> Rows(string state, string? queue = null) => state switch
+    {
+        "Succeeded" => storage.Jobs.List(queue, WorkflowState.Succeeded),
+        "Failed" => storage.Jobs.List(queue, WorkflowState.Failed, WorkflowState.Partial),
+        "Deleted" => storage.Jobs.List(queue, WorkflowState.Cancelled, WorkflowState.Cancelling),
+        _ => storage.Jobs.List(queue, WorkflowState.Running).Where(row => StateOf(row) == state)
+            .Reverse().OrderBy(static row => row.DueUnixMs),
+    };
+
+    // A job that has changed its state since it was listed is left out.
+    private JobList<T> Page<T>(IEnumerable<WorkflowSummary> rows, int from, int count, Func<Row, T> map) => new(
+        from row in rows.Skip(@from).Take(count)
+        let job = storage.Jobs.Read(row.WorkflowId)
+        where job?.StateName == StateOf(row)
+        select KeyValuePair.Create(job.Payload.Id, map(new Row(DataOf(job), job.State))));
+
+    private JobData DataOf(StoredJob job) => storage.Allowed.DataOf(job.Payload, job.Parameters, job.StateName);
+
+    private JobDetailsDto DetailsOf(StoredJob job)
+    {
+        var data = DataOf(job);
+        var history = new List<StateHistoryDto> { EntryOf(job.State, ChangedAt(job)) };
+        if (job.StateName != job.FirstState.Name) history.Add(EntryOf(job.FirstState, job.Payload.CreatedAt));
+        return new JobDetailsDto
+        {
+            Job = data.Job,
+            LoadException = data.LoadException,
+            InvocationData = data.InvocationData,
+            CreatedAt = data.CreatedAt,
+            Properties = job.Parameters,
+            History = history,
+        };
+
+        static StateHistoryDto EntryOf(StateData state, DateTime at) =>
+            new() { StateName = state.Name, Reason = state.Reason, Data = state.Data, CreatedAt = at };
+
+        static DateTime ChangedAt(StoredJob job) => Math.Max(job.Run?.FinishedUnixMs ?? 0, job.Task?.StartedUnixMs ?? 0) is > 0 and var at
+            ? StoredJob.TimeOf(at)
+            : job.Payload.CreatedAt;
+    }
+
+    private Dictionary<DateTime, long> ByDay(string state) => Timeline(state, TimeSpan.FromDays(1), 7);
+
+    private Dictionary<DateTime, long> ByHour(string state) => Timeline(state, TimeSpan.FromHours(1), 24);
+
+    private Dictionary<DateTime, long> Timeline(string state, TimeSpan period, int periods)
+    {
+        var latest = StartOf(DateTime.UtcNow);
+        var counts = Enumerable.Range(0, periods).ToDictionary(back => latest - (back * period), static _ => 0L);
+        foreach (var start in Rows(state).Select(row => StartOf(StoredJob.TimeOf(row.FinishedUnixMs))).Where(counts.ContainsKey))
+            counts[start]++;
+        return counts;
+
+        DateTime StartOf(DateTime time) => time.AddTicks(-(time.Ticks % period.Ticks));
+    }
+
+    private sealed record Row(JobData Data, StateData State)
+    {
+        public string? this[string name] => State.Data.TryGetValue(name, out var value) ? value : null;
+
+        public DateTime? Time(string name) => JobHelper.DeserializeNullableDateTime(this[name]);
+
+        public long? Number(string name) => long.TryParse(this[name], CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+}

@@ -1,0 +1,51 @@
+using Hangfire;
+using Hangfire.Server;
+using Hangfire.Storage;
+using Swim.Hangfire.Jobs;
+using Swim.Hangfire.Migration;
+using Swim.Hangfire.Recurring;
+
+namespace Swim.Hangfire.Storage;
+
+/// <summary>The storage that Hangfire's client, filters and monitoring API use. Design: docs/internals/hangfire.md.</summary>
+internal sealed class SwimStorage(
+    SecureClient cluster, ClusterJobs jobs, JobChanges changes, RecurringSchedules recurring, AllowList allowed, JobPipeline pipeline,
+    OldStorage old) : JobStorage
+{
+    private static readonly string[] Features =
+        [JobStorageFeatures.JobQueueProperty, JobStorageFeatures.Monitoring.AwaitingJobs, JobStorageFeatures.Monitoring.DeletedStateGraphs];
+
+    public override bool LinearizableReads => true;
+
+    public SecureClient Cluster => cluster;
+
+    public ClusterJobs Jobs => jobs;
+
+    public JobChanges Changes => changes;
+
+    public RecurringSchedules Recurring => recurring;
+
+    public AllowList Allowed => allowed;
+
+    public JobPipeline Pipeline => pipeline;
+
+    public OldStorage Old => old;
+
+    /// <summary>The job that the calling code belongs to, so that it can reach its parameters through any connection.</summary>
+    public AsyncLocal<LocalJob?> RunningJob { get; } = new();
+
+    public static UnsupportedException NoServers() => new(
+        "Hangfire's own server", "Remove AddHangfireServer, UseHangfireServer and BackgroundJobServer, and call Serve in AddHangfireJobs.");
+
+    public override IStorageConnection GetConnection() => new SwimConnection(this);
+
+    public override IMonitoringApi GetMonitoringApi() => new SwimMonitor(this);
+
+    public override bool HasFeature(string featureId) => Features.Contains(featureId);
+
+#pragma warning disable CS0618 // The interface is obsolete, but a server still asks for these when it is created.
+    public override IEnumerable<IServerComponent> GetComponents() => throw NoServers();
+#pragma warning restore CS0618
+
+    public override string ToString() => "Swim";
+}
