@@ -16,6 +16,7 @@ global using Swim.Client.Flows;
 global using Swim.Client.Jobs;
 global using Swim.Client.Workflows;
 global using Swim.EntityFrameworkCore;
+global using Swim.Hangfire;
 global using Swim.Node;
 global using Swim.Node.Configuration;
 global using Swim.Testing;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Hangfire.Common;
 using Hangfire.Storage;
-using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 
 namespace Swim.Hangfire.Jobs;
@@ -11,7 +10,6 @@ namespace Swim.Hangfire.Jobs;
 internal sealed class AllowList(HangfireJobsOptions options)
 {
     private const int SignaturesMax = 10_000;
-    private const string TypeMember = "$type";
 
     private static readonly HashSet<Type> Values =
     [
@@ -68,42 +66,6 @@ internal sealed class AllowList(HangfireJobsOptions options)
         CheckData(call, parameters);
     }
 
-    // Unless the application has set TypeNameHandling, "$type" is an ordinary property name.
-    private static bool AreTypeNamesRead()
-    {
-        try
-        {
-            return SerializationHelper.Deserialize<object>("""{"$type":"System.Object"}""", SerializationOption.User) is not JObject;
-        }
-        catch (JsonException)
-        {
-            // The application's own binder has rejected the name.
-            return true;
-        }
-    }
-
-    // This uses the same lenient parser as Hangfire, which accepts single quotes, comments and escaped names.
-    private static List<string> TypeNamesIn(string json)
-    {
-        var names = new List<string>();
-        using var reader = new JsonTextReader(new StringReader(json)) { MaxDepth = null, DateParseHandling = DateParseHandling.None };
-        try
-        {
-            for (var isTypeName = false; reader.Read();)
-            {
-                if (reader.TokenType == JsonToken.Comment) continue;
-                if (isTypeName && reader is { TokenType: JsonToken.String, Value: string name }) names.Add(name);
-                isTypeName = reader is { TokenType: JsonToken.PropertyName, Value: TypeMember };
-            }
-        }
-        catch (JsonReaderException)
-        {
-            // Hangfire stores some values as plain text, and can't read beyond this point either.
-        }
-
-        return names;
-    }
-
     private static bool IsContainer(Type type) => type.Namespace switch
     {
         "System.Collections.Generic" or "System.Collections.ObjectModel" or "System.Collections.Immutable" => type.IsGenericType,
@@ -123,13 +85,8 @@ internal sealed class AllowList(HangfireJobsOptions options)
             if (_allowedSignatures.Count < SignaturesMax) _allowedSignatures[(call.Type, call.Method, call.ParameterTypes)] = true;
         }
 
-        var arguments = MayNameTypes(call.Arguments) ? SerializationHelper.Deserialize<string?[]>(call.Arguments) : null;
-        var names = (arguments ?? []).Concat(parameters).Where(MayNameTypes).SelectMany(static json => TypeNamesIn(json!)).ToHashSet();
-        if (names.Count == 0 || !AreTypeNamesRead()) return;
-        foreach (var name in names) RequireData(TypeHelper.CurrentTypeResolver(name));
-
-        static bool MayNameTypes(string? json) =>
-            json is not null && (json.Contains(TypeMember, StringComparison.Ordinal) || json.Contains(@"\u", StringComparison.Ordinal));
+        var arguments = NamedTypes.MayBeIn(call.Arguments) ? SerializationHelper.Deserialize<string?[]>(call.Arguments) : null;
+        foreach (var type in NamedTypes.In((arguments ?? []).Concat(parameters))) RequireData(type);
     }
 
     private void CheckSignature(MethodCall call)

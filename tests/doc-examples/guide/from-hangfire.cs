@@ -1,16 +1,1 @@
-public interface IEncoder
-{
-    Task EncodeAsync(int videoId, CancellationToken cancellationToken);
-}
-
-public class Reports
-{
-    public Task SendAsync() => Task.CompletedTask;
-}
-
-partial class Example
-{
-    IEncoder encoder;
-    DbContext db;
-    int orderId;
-}
+public class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options);
