@@ -5,6 +5,8 @@
 #                                                               defaults, methods, hangfire, bullmq, restate, dbos, temporal,
 #                                                               bulk (job batches, against Graphile Worker), bulk-three (on three nodes),
 #                                                               regression (single jobs, DAGs and workflow methods; included in one)
+#   scripts/bench.sh hangfire-adapter                            one Hangfire application on PostgreSQL and on Swim.Hangfire, as a ratio;
+#                                                               100 synchronous callers on the thread pool of a new process
 #   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight:
 #                                                               as built-in tools, as handlers in the nodes, and in a worker process
 #   scripts/bench.sh workers                                     finding one of 10,000 workers; progress from a worker to a client
@@ -35,7 +37,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|survivor|methods'
+NAMES='peers|hangfire-adapter|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|survivor|methods'
 readonly NAMES+='|history|page|adapt|centre|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
@@ -44,7 +46,7 @@ mkdir -p artifacts/bench
 WORK="$(mktemp -d "$ROOT/artifacts/bench/XXXXXX")"
 trap 'stop_nodes; rm -rf "$WORK"' EXIT
 
-scripts/swim.sh --version
+if [[ $NAME != hangfire-adapter ]]; then scripts/swim.sh --version; fi
 echo "Building the benchmarks." >&2
 build_project tests/Swim.Benchmarks >&2
 COMMIT="$(git describe --always --dirty 2>/dev/null || echo unknown)"
@@ -73,6 +75,11 @@ if [[ $NAME == peers ]]; then
   dotnet build-server shutdown >/dev/null
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll peers "$COMMIT" "$WORK" "$today" "$last" \
     tests/peers/serve.sh "${@:2}"
+  exit
+fi
+if [[ $NAME == hangfire-adapter ]]; then
+  build_project tests/peers/dotnet >&2
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "$WORK" tests/peers/serve.sh
   exit
 fi
 if [[ $NAME == history ]]; then

@@ -51,6 +51,14 @@ if (args is ["peers", var ofToday, var scratch, var newLoad, var lastLoad, var p
     return peers.NotRun.Count == 0 && ratios.All(measure => measure.IsReached) ? 0 : 1;
 }
 
+if (args is ["hangfire-adapter", var adapterCommit, var adapterData, var adapterScript])
+{
+    var adapter = new HangfireAdapterBenchmark(adapterData, adapterScript);
+    var sides = await adapter.RunAsync();
+    Report.Write(Console.Out, "hangfire-adapter", adapterCommit, sides, adapter.NotRun);
+    return adapter.NotRun.Count == 0 && sides.All(measure => measure.IsReached) ? 0 : 1;
+}
+
 // swim-bench bulk DIRECTORY JOBS BYTES swim-load.dll INSTANCES, or swim-bench bulk DIRECTORY JOBS BYTES serve.sh graphile
 if (args is ["bulk", var bulkData, var bulkJobs, var bulkBytes, var bulkProgram, var bulkInstances])
 {

@@ -2,6 +2,7 @@
 # tests/peers/serve.sh hangfire|bullmq|restate|dbos|temporal DIRECTORY: starts that engine on loopback, and runs rounds of load on it as
 # tests/Swim.Load/Rounds.cs describes, until standard input ends. Where a program is missing, the first line says so.
 # tests/peers/serve.sh graphile DIRECTORY: the same, with the protocol of tests/Swim.Load/BulkApplication.cs.
+# tests/peers/serve.sh hangfire-on-postgres|hangfire-on-swim DIRECTORY: rounds of dotnet/HangfireApplication.cs, which must be built first.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../eng/env.sh"
 source "$ROOT/eng/cluster.sh"
@@ -36,9 +37,11 @@ start() {
   until_holds "$1 listens" listens "$PORT" >&2
 }
 
-build_dotnet() { dotnet build "$HERE/dotnet" -c Release --tl:off -nologo -v:quiet --disable-build-servers </dev/null >&2; }
+build_dotnet() {
+  dotnet build "$HERE/dotnet" -c Release -p:RunAnalyzers=false --tl:off -nologo -v:quiet --disable-build-servers </dev/null >&2
+}
 
-run_dotnet() { DOTNET_TieredPGO=0 dotnet "$HERE/dotnet/bin/Release/net10.0/peer-load.dll" "$1" "$PORT"; }
+run_dotnet() { DOTNET_TieredPGO=0 dotnet "$HERE/dotnet/bin/Release/net10.0/peer-load.dll" "$1" "${2:-$PORT}"; }
 
 install_modules() {
   need npm "Debian's npm"
@@ -65,6 +68,11 @@ hangfire() {
   start_postgres
   build_dotnet
   run_dotnet hangfire
+}
+
+hangfire_on_postgres() {
+  start_postgres
+  run_dotnet hangfire-on-postgres
 }
 
 dbos() {
@@ -106,6 +114,8 @@ temporal_dev() {
 
 case "$1" in
   hangfire) hangfire ;;
+  hangfire-on-postgres) hangfire_on_postgres ;;
+  hangfire-on-swim) run_dotnet hangfire-on-swim "$DIRECTORY" ;;
   bullmq) bullmq ;;
   restate) restate ;;
   dbos) dbos ;;

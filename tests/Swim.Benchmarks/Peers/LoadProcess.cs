@@ -27,6 +27,8 @@ internal sealed class LoadProcess : IDisposable
     /// <summary>Why it cannot run on this machine; null where it does.</summary>
     public string? Lack { get; private set; }
 
+    public int Id => _process.Id;
+
     public TimeSpan ProcessorTime
     {
         get

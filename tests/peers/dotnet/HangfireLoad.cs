@@ -21,11 +21,16 @@ public static class HangfireLoad
     internal static async Task ServeAsync(string port)
     {
         ThreadPool.SetMinThreads(Threads, Threads);
-        var connection = $"Host=127.0.0.1;Port={port};Username=postgres;Maximum Pool Size=90";
-        var storage = new PostgreSqlStorageOptions { EnableLongPolling = true, QueuePollInterval = TimeSpan.FromMilliseconds(50) };
-        GlobalConfiguration.Configuration.UsePostgreSqlStorage(options => options.UseNpgsqlConnection(connection), storage);
+        UsePostgreSql(GlobalConfiguration.Configuration, port);
         using var server = new BackgroundJobServer(new BackgroundJobServerOptions { WorkerCount = 16 });
         await Rounds.ServeAsync(port, static (_, number) => EnqueueAsync(number));
+    }
+
+    internal static void UsePostgreSql(IGlobalConfiguration hangfire, string port)
+    {
+        var connection = $"Host=127.0.0.1;Port={port};Username=postgres;Maximum Pool Size=90";
+        var storage = new PostgreSqlStorageOptions { EnableLongPolling = true, QueuePollInterval = TimeSpan.FromMilliseconds(50) };
+        hangfire.UsePostgreSqlStorage(options => options.UseNpgsqlConnection(connection), storage);
     }
 
     private static Task EnqueueAsync(int number)
