@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hangfire;
 using Swim.Hangfire.Jobs;
 using Swim.V1;
 
@@ -11,6 +12,8 @@ namespace Swim.Hangfire.Recurring;
 internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause Cause)
 {
     private const string ManualPrefix = "by-hand-", CreatedPrefix = "job-";
+
+    private static readonly TimeSpan MisfireThreshold = TimeSpan.FromMinutes(1);
 
     public static string RequestIdOf(string jobId) => CreatedPrefix + jobId;
 
@@ -30,6 +33,15 @@ internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause C
             ? At(recurringId, time.UtcDateTime)
             : new(JobIds.Derive(run.Key), created, OccurrenceCause.SwimTrigger);
     }
+
+    /// <summary>Applies the misfire mode to an occurrence that a node started on time, but that had to wait for a worker.</summary>
+    public bool IsSkipped(RecurringEntry entry, DateTime now) =>
+        Cause == OccurrenceCause.Schedule && now - Time > MisfireThreshold && entry.Payload.Misfire switch
+        {
+            MisfireHandlingMode.Ignorable => true,
+            MisfireHandlingMode.Relaxed => entry.LastJobId is { } latest && latest != JobId && entry.LastExecution > Time,
+            _ => false,
+        };
 }
 
 internal enum OccurrenceCause

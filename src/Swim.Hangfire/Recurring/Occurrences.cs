@@ -4,13 +4,14 @@ using Hangfire.Common;
 using Hangfire.States;
 using Swim.Client;
 using Swim.Hangfire.Jobs;
+using Swim.Hangfire.Migration;
 using Swim.Hangfire.Startup;
 using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Recurring;
 
 /// <summary>Creates the job of an occurrence through Hangfire, so that the application's client and state filters run.</summary>
-internal sealed class Occurrences(SwimStorage storage, StorageSwitch startup)
+internal sealed class Occurrences(SwimStorage storage, StorageSwitch startup, MigrationPlan plan)
 {
     /// <summary>Returns the ID of the job, or null if there is none.</summary>
     public string? Run(JsonElement arguments, TaskContext task)
@@ -19,12 +20,15 @@ internal sealed class Occurrences(SwimStorage storage, StorageSwitch startup)
         var run = storage.Cluster.Verify(task);
         var recurring = StoredJson.ReadArguments<RecurringPayload>(arguments);
         var occurrence = Occurrence.Of(recurring.Id, run) ?? throw SecureClient.Foreign();
-        return occurrence.Cause switch
-        {
-            OccurrenceCause.TriggerJob => occurrence.JobId,
-            OccurrenceCause.Schedule when storage.Old.Fires(recurring.Id, occurrence.Time) => null,
-            _ => CreateJob(storage, recurring, occurrence),
-        };
+        if (occurrence.Cause == OccurrenceCause.TriggerJob) return occurrence.JobId;
+        if (occurrence.Cause == OccurrenceCause.Schedule && storage.Old.Fires(recurring.Id, occurrence.Time)) return null;
+
+        // Occurrences pile up while no process serves a queue, and the recurring job may have been changed or removed meanwhile.
+        if (storage.Recurring.Store.Find(recurring.Id) is { } current)
+            return occurrence.IsSkipped(current, DateTime.UtcNow) ? null : CreateJob(storage, current.Payload, occurrence);
+
+        // A recurring job that has moved back to Hangfire still exists.
+        return plan.LeavesHangfireInCharge ? CreateJob(storage, recurring, occurrence) : null;
     }
 
     public static string? CreateJob(SwimStorage storage, RecurringPayload recurring, Occurrence occurrence)

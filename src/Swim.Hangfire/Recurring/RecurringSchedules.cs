@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Hangfire.States;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Hangfire.Jobs;
@@ -46,6 +47,8 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
     public void Save(RecurringEntry entry)
     {
         allowed.Load(entry.Payload.Call);
+        // Otherwise, every occurrence would fail instead of this call.
+        Tools.CheckQueue(entry.Payload.Call.Queue ?? entry.Payload.Queue ?? EnqueuedState.DefaultQueue);
         Change(entry.Payload.Id, entry);
     }
 
