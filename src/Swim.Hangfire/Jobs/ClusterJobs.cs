@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Hangfire.States;
 using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.V1;
@@ -45,14 +46,20 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
     public StoredJob? Read(string workflowId) => GetRun(workflowId) is { } run ? Read(run) : null;
 
     /// <summary>Lists the workflows that have the adapter's label, with the newest first.</summary>
-    public IEnumerable<WorkflowSummary> List(string? queue, params WorkflowState[] states)
+    public IEnumerable<WorkflowSummary> List(string? queue, params WorkflowState[] states) =>
+        ListByLabel(queue is null ? Tools.QueueLabel : $"{Tools.QueueLabel}={queue}", states);
+
+    /// <summary>Lists the continuations that still wait for a job. Each is read only when the caller reaches it.</summary>
+    public IEnumerable<StoredJob> ContinuationsOf(string id) => ListByLabel($"{Tools.ParentLabel}={id}", WorkflowState.Running)
+        .Select(row => Read(row.WorkflowId)).OfType<StoredJob>()
+        .Where(child => child.StateName == AwaitingState.StateName && child.Payload.Parent!.Id == id);
+
+    public static SwimException Incomplete(string subject) => new(
+        StatusCode.Unavailable, "NO_REPLICA_REACHABLE", $"Some nodes that store {subject} didn't respond. Try again.", retryable: true);
+
+    private IEnumerable<WorkflowSummary> ListByLabel(string label, params WorkflowState[] states)
     {
-        var request = new ListWorkflowsRequest
-        {
-            Labels = { queue is null ? Tools.QueueLabel : $"{Tools.QueueLabel}={queue}" },
-            States = { states },
-            PageSize = PageSize,
-        };
+        var request = new ListWorkflowsRequest { Labels = { label }, States = { states }, PageSize = PageSize };
         do
         {
             var page = cluster.Client.ListAsync(request).Block();
@@ -62,9 +69,6 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
         }
         while (request.PageToken.Length > 0);
     }
-
-    public static SwimException Incomplete(string subject) => new(
-        StatusCode.Unavailable, "NO_REPLICA_REACHABLE", $"Some nodes that store {subject} didn't respond. Try again.", retryable: true);
 
     private bool Submit(Submission submission) => submission.StartAsync(cluster.Client, CancellationToken.None).Block().Acked >= AckLevel.K;
 

@@ -12,20 +12,24 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
 
     private static readonly TimeSpan SettlingTimeout = TimeSpan.FromSeconds(15), PollPeriod = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Applies the state. <paramref name="queue"/> is the queue of an enqueued state.</summary>
-    public void Apply(StoredJob job, IState state, string? queue)
+    /// <summary>Applies a state.</summary>
+    /// <param name="job">The job.</param>
+    /// <param name="state">The new state.</param>
+    /// <param name="queue">The queue of an enqueued state.</param>
+    /// <param name="beforeErasing">Receives the state of a finished job just before the change erases that outcome.</param>
+    public void Apply(StoredJob job, IState state, string? queue, Action<string> beforeErasing)
     {
         switch (state)
         {
             case DeletedState:
-                Delete(job);
+                Delete(job, beforeErasing);
                 break;
             // Requeue always names the default queue.
             case EnqueuedState when queue != job.Payload.Queue && queue != EnqueuedState.DefaultQueue:
                 throw new UnsupportedException($"moving a job from the queue '{job.Payload.Queue}' to '{queue}'", Recreate);
             case EnqueuedState:
                 outbox.RequireNoTransaction("requeuing a job");
-                Requeue(job);
+                Requeue(job, beforeErasing);
                 break;
             case ScheduledState scheduled:
                 outbox.RequireNoTransaction("rescheduling a job");
@@ -38,17 +42,28 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
         }
     }
 
-    /// <summary>Lets a continuation start. Repeating the call changes nothing.</summary>
-    public void Release(StoredJob child) =>
-        cluster.Client.SignalAsync(new() { WorkflowId = child.Run!.WorkflowId, Name = Tools.Release }).Block();
+    /// <summary>Lets a continuation start, and tells it how its parent ended, if it has. Repeating the call changes nothing.</summary>
+    public void Release(StoredJob child, string? parentState = null)
+    {
+        var payload = StoredJson.Write(parentState).GetRawText();
+        try
+        {
+            cluster.Client.SignalAsync(new() { WorkflowId = child.Run!.WorkflowId, Name = Tools.Release, PayloadJson = payload }).Block();
+        }
+        catch (Client.SwimException rejected) when (!rejected.Retryable)
+        {
+            // Another caller may have released or deleted the job since it was read.
+            if (jobs.Find(child.Payload.Id)?.StateName == AwaitingState.StateName) throw;
+        }
+    }
 
-    private void Delete(StoredJob job)
+    private void Delete(StoredJob job, Action<string> beforeErasing)
     {
         if (job.StateName == DeletedState.StateName) return;
-        if (job.Run is { FinishedUnixMs: > 0 } finished)
+        if (job.Run is { FinishedUnixMs: > 0 })
         {
             outbox.RequireNoTransaction("deleting a finished job");
-            cluster.Client.DeleteAsync(new() { WorkflowId = finished.WorkflowId }).BlockOrNull();
+            Remove(job.StateName);
         }
         else if (outbox.IsInTransaction)
         {
@@ -59,14 +74,22 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
             // This also cancels the job if its row arrives later.
             cluster.Client.CancelByKeyAsync(JobIds.KeyOf(job.Payload.Id)).Block();
         }
-        else if (cluster.Client.CancelAsync(job.Run.WorkflowId).Block().State is WorkflowState.Failed or WorkflowState.Succeeded)
+        else if (Cancel() is (WorkflowState.Failed or WorkflowState.Succeeded) and var end)
         {
             // The job finished after it was read. The continuations of a failed job wait until it is gone.
+            Remove(StoredJob.StateOf(end, default, isAwaiting: false));
+        }
+
+        WorkflowState Cancel() => cluster.Client.CancelAsync(job.Run.WorkflowId).Block().State;
+
+        void Remove(string outcome)
+        {
+            beforeErasing(outcome);
             cluster.Client.DeleteAsync(new() { WorkflowId = job.Run.WorkflowId }).BlockOrNull();
         }
     }
 
-    private void Requeue(StoredJob job)
+    private void Requeue(StoredJob job, Action<string> beforeErasing)
     {
         if (job.StateName == ProcessingState.StateName)
             throw new UnsupportedException("requeuing a job while it runs", "Delete the job first, and then requeue it.");
@@ -74,6 +97,7 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
         var handle = cluster.Client.Workflow(job.Run!.WorkflowId);
         if (job.Run.FinishedUnixMs > 0)
         {
+            beforeErasing(job.StateName);
             var task = job.Run.State == WorkflowState.Succeeded ? JobDocument.TaskId : "";
             cluster.Client.RetryAsync(new() { WorkflowId = handle.Id, TaskId = task }).Block();
             // A job that was deleted before it was due starts waiting again.

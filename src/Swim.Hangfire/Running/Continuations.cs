@@ -36,7 +36,7 @@ internal sealed class Continuations(SwimStorage storage, StorageSwitch startup, 
         var parent = connection.Read(link.Parent, static job => new Parent(job.StateName, job.Run?.WorkflowId), InOld)
             ?? storage.Old.StateOnWayBack(link.Parent) switch { { } state => new Parent(state, null), null => null }
             ?? throw Missing($"Job {link.Parent}, the parent of {link.Child}, has been deleted or is still in an outbox.");
-        if (parent.State == SucceededState.StateName || parent.State == DeletedState.StateName) Settle(child, parent.State);
+        if (IsFinal(parent.State)) Settle(storage, child, parent.State);
         else if (parent.WorkflowId is not null) storage.Jobs.StoreLink(link, parent.WorkflowId, task.WorkflowId);
         else throw task.Snooze(TimeSpan.FromSeconds(Math.Min(task.Attempt, PollSecondsMax)));
 
@@ -55,18 +55,27 @@ internal sealed class Continuations(SwimStorage storage, StorageSwitch startup, 
             return;
         }
 
-        Settle(child, DeletedState.StateName);
+        Settle(storage, child, DeletedState.StateName);
     }
+
+    /// <summary>Does the work of the links that are pending, because they won't find the outcome of a removed or requeued job.</summary>
+    public static void SettleAll(SwimStorage storage, string parentId, string parentState)
+    {
+        if (!IsFinal(parentState)) return;
+        foreach (var child in storage.Jobs.ContinuationsOf(parentId)) Settle(storage, child, parentState);
+    }
+
+    private static bool IsFinal(string state) => state == SucceededState.StateName || state == DeletedState.StateName;
 
     private static TaskFailedException Missing(string message) => new("JOB_NOT_FOUND", message);
 
-    private void Settle(StoredJob child, string parentState)
+    private static void Settle(SwimStorage storage, StoredJob child, string parentState)
     {
         var parent = child.Payload.Parent!;
         if (parentState == SucceededState.StateName ? parent.AfterSuccess : parent.AfterDeletion)
         {
             // The filters for the change to the next state run in the job's own attempt, where its class is sure to exist.
-            storage.Changes.Release(child);
+            storage.Changes.Release(child, parentState);
             return;
         }
 

@@ -1,9 +1,7 @@
 using System.Diagnostics;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Hangfire;
-using Hangfire.Common;
 using Hangfire.Server;
 using Hangfire.States;
 using Hangfire.Storage;
@@ -30,19 +28,20 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private readonly SwimStorage _storage;
     private readonly SwimConnection _connection;
     private readonly LocalJob _job;
+    private readonly V1.Workflow _workflow;
     private readonly V1.Task _run;
     private readonly TaskContext _task;
     private readonly ILogger _log;
 
-    public JobAttempt(SwimStorage storage, JobPayload payload, V1.Task run, TaskContext task, ILogger log)
+    public JobAttempt(SwimStorage storage, JobPayload payload, V1.Workflow workflow, TaskContext task, ILogger log)
     {
-        (_storage, _run, _task, _log) = (storage, run, task, log);
+        (_storage, _workflow, _run, _task, _log) = (storage, workflow, workflow.Tasks[^1], task, log);
         var progress = task.CheckpointJson.Length > 0 ? StoredJson.Read<PublicCheckpoint>(task.CheckpointJson).Progress : null;
         _job = new LocalJob(payload)
         {
             // After a manual retry, the job keeps its parameters but starts from its queue.
-            State = progress?.Generation == run.Generation ? progress.State
-                : run.Generation == 0 ? StoredJob.FirstStateOf(payload)
+            State = progress?.Generation == _run.Generation ? progress.State
+                : _run.Generation == 0 ? StoredJob.FirstStateOf(payload)
                 : StoredJob.Describe(new EnqueuedState(payload.Queue)),
         };
         foreach (var (name, value) in progress?.Parameters ?? []) _job.Set(name, value);
@@ -113,7 +112,15 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private IState Perform()
     {
         var data = _connection.GetJobData(Payload.Id)!;
-        PassParentOutcome(data.Job);
+        try
+        {
+            ParentOutcome.Pass(Payload, data.Job, _workflow, _connection);
+        }
+        catch (UnsupportedException lost)
+        {
+            throw Fail(lost, "The result of the job's parent isn't available.");
+        }
+
         var job = new BackgroundJob(Payload.Id, data.Job, data.CreatedAt, _job.Parameters);
         var context = new PerformContext(_storage, _connection, job, this);
         var (latency, begun) = (DateTime.UtcNow - data.CreatedAt, Stopwatch.GetTimestamp());
@@ -145,17 +152,6 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             ? _storage.Old.LockWhileServersRun(resource, timeout)
             : throw SwimConnection.LockRefused(resource);
 
-    // These are the parameters of [FromResult] and [FromException]. They can be large, so they stay out of the checkpoint.
-    private void PassParentOutcome(Job job)
-    {
-        if (Payload.Parent is null || !job.Method.GetParameters().Any(static one => one.IsDefined(typeof(FromParameterAttribute)))) return;
-        var parent = _connection.GetStateData(Payload.Parent.Id);
-        if (parent?.Name == SucceededState.StateName && parent.Data.TryGetValue("Result", out var result))
-            Payload.Parameters["AntecedentResult"] = result;
-        else if (parent?.Name == DeletedState.StateName)
-            Payload.Parameters["AntecedentException"] = parent.Data.TryGetValue("Exception", out var exception) ? exception : "OCE";
-    }
-
     private JsonElement End(IState state)
     {
         if (state is SucceededState) return Output();
@@ -173,7 +169,11 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private JsonElement Output()
     {
         if (_job.State!.Data.TryGetValue("Result", out var result) && result.Length > ResultLengthMax && _job.State.Data.Remove("Result"))
+        {
+            _job.State.Data[ParentOutcome.ResultDropped] = bool.TrueString;
             HangfireLog.ResultDropped(_log, Payload.Id, result.Length);
+        }
+
         return StoredJson.Write(new JobProgress(_run.Generation, _job.State, _job.Changed));
     }
 

@@ -23,7 +23,9 @@ internal sealed class JobRunner(SwimStorage storage, Workers workers, StorageSwi
             var run = storage.Cluster.Verify(task);
             var job = StoredJson.ReadArguments<JobPayload>(arguments);
             if (run.Key != JobIds.KeyOf(job.Id)) throw SecureClient.Foreign();
-            using var attempt = new JobAttempt(storage, job, run.Tasks[^1], task, _log);
+            // The cancellation of a job that has just been deleted may not have reached this process yet.
+            if (run.State is V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled) throw task.Snooze(OutageDelay);
+            using var attempt = new JobAttempt(storage, job, run, task, _log);
             return attempt.Run();
         }
         catch (SwimException outage)

@@ -2,6 +2,7 @@ using Hangfire.States;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Migration;
 using Swim.Hangfire.Recurring;
+using Swim.Hangfire.Running;
 
 namespace Swim.Hangfire.Storage;
 
@@ -73,7 +74,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
 
         IState InCluster(StoredJob job)
         {
-            storage.Changes.Apply(job, state, queue);
+            storage.Changes.Apply(job, state, queue, outcome => Continuations.SettleAll(storage, id, outcome));
             return state;
         }
     }
@@ -82,13 +83,17 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     {
         // Hangfire deletes a continuation at once if its parent ended in the wrong state. It is stored all the same, so that it can have
         // continuations of its own, and its link deletes it.
-        var isUnmet = state is DeletedState { Reason: Running.Continuations.ConditionNotMet } && job.Awaited is not null;
+        var isUnmet = state is DeletedState { Reason: Continuations.ConditionNotMet } && job.Awaited is not null;
         if (isUnmet) state = job.Awaited!;
         if (state is DeletedState or SucceededState)
         {
             job.State = StoredJob.Describe(state);
             return;
         }
+
+        // Hangfire passes the result itself if the parent has already finished.
+        if (job.Awaited is { } awaited && state is not AwaitingState && ParentOutcome.NeedsResult(job.Created!))
+            ParentOutcome.RequireResult(awaited.ParentId, connection.GetStateData(awaited.ParentId));
 
         var payload = job.Payload with { Parameters = job.Parameters };
         storage.Allowed.Check(job.Created!, payload.Call, payload.Parameters.Values);
