@@ -1,0 +1,57 @@
+using Hangfire.InMemory;
+using Swim.Node;
+
+namespace Swim.Hangfire.Tests.Conformance;
+
+/// <summary>The same application on either engine. The tests of a class share one, and tell their jobs apart by a tag.</summary>
+public abstract class Engine : IAsyncLifetime
+{
+    protected static readonly (int Workers, string[] Queues)[] Servers = [(6, ["default"]), (2, ["alpha", "beta"]), (1, ["solo"])];
+
+    public TestHost Host { get; private set; } = null!;
+
+    /// <summary>Builds the application without starting it.</summary>
+    public TestHost Build()
+    {
+        Host = TestHost.Build(services =>
+        {
+            services.AddScoped<ScopedResource>().AddScoped<IGreeter, Greeter>();
+            services.AddSingleton<JobActivator>(static provider => new TestActivator(provider.GetRequiredService<IServiceScopeFactory>()));
+            Add(services);
+        });
+        Host.Web.MapHangfireDashboard(new DashboardOptions { Authorization = [], IgnoreAntiforgeryToken = true });
+        return Host;
+    }
+
+    public Task InitializeAsync() => Build().StartAsync();
+
+    public Task DisposeAsync() => Host.DisposeAsync().AsTask();
+
+    protected abstract void Add(IServiceCollection services);
+}
+
+public sealed class HangfireEngine : Engine
+{
+    protected override void Add(IServiceCollection services)
+    {
+        services.AddHangfire(static hangfire => hangfire.UseInMemoryStorage(new InMemoryStorageOptions()));
+        foreach (var (workers, queues) in Servers)
+        {
+            services.AddHangfireServer(options =>
+            {
+                (options.WorkerCount, options.Queues) = (workers, queues);
+                options.SchedulePollingInterval = options.CancellationCheckInterval = TimeSpan.FromMilliseconds(50);
+            });
+        }
+    }
+}
+
+public sealed class SwimEngine : Engine
+{
+    protected override void Add(IServiceCollection services) =>
+        services.AddHangfire(static _ => { }).AddSwimNode().AddHangfireJobs(static options =>
+        {
+            options.Allow<Engine>();
+            foreach (var (workers, queues) in Servers) options.Serve(workers, queues);
+        });
+}
