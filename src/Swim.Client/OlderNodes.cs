@@ -87,7 +87,7 @@ internal static class OlderNodes
         _ => format,
     };
 
-    private static SwimException TooOld(string feature, SwimException? refusal, string version = "0.5") => new(
+    public static SwimException TooOld(string feature, SwimException? refusal, string version = "0.5") => new(
         StatusCode.FailedPrecondition, SwimErrorCodes.MemberTooOld,
         $"The node is older than version {version}, and does not know {feature}. Upgrade all nodes to {version} first.", retryable: false,
         inner: refusal);

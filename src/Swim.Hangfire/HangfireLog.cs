@@ -56,4 +56,7 @@ internal static partial class HangfireLog
 
     [LoggerMessage(2213, LogLevel.Warning, "Recurring job '{RecurringJob}' ran, but its last execution wasn't updated")]
     public static partial void TriggerNotRecorded(ILogger log, string recurringJob, Exception error);
+
+    [LoggerMessage(2214, LogLevel.Debug, "The search for overlooked continuations failed, and will be retried")]
+    public static partial void SweepFailed(ILogger log, Exception error);
 }

@@ -12,9 +12,13 @@ internal interface IAmbientOutbox
     /// <exception cref="NotSupportedException">The context wouldn't take part in the transaction.</exception>
     void Add(IEnumerable<(Guid Row, Submission Submission)> rows);
 
-    /// <summary>Saves the cancellation of a job key in the ambient transaction, and deletes the job's row if it still exists.</summary>
+    /// <summary>Saves the cancellation of a job key in the ambient transaction.</summary>
     /// <exception cref="NotSupportedException">The context wouldn't take part in the transaction.</exception>
-    void Cancel(string key, Guid? row);
+    void Cancel(string key);
+
+    /// <summary>Deletes a row in the ambient transaction, if it still exists.</summary>
+    /// <exception cref="NotSupportedException">The context wouldn't take part in the transaction.</exception>
+    void Remove(Guid row);
 
     /// <summary>Returns the request in a row, or null. The rows of the ambient transaction are visible.</summary>
     SubmitWorkflowRequest? Find(Guid row);

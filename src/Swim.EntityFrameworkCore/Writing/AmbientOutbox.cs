@@ -19,12 +19,9 @@ internal sealed class AmbientOutbox(OutboxSetup setup, IServiceScopeFactory scop
         foreach (var (row, submission) in rows) OutboxWriter.Of(db).AddRow(db, row, submission);
     });
 
-    public void Cancel(string key, Guid? row) => Save(db =>
-    {
-        // Otherwise, a job from the same transaction could start before its cancellation arrives.
-        if (row is { } id) db.Set<SwimOutboxRow>().Where(one => one.Id == id).ExecuteDelete();
-        db.Cancel(key);
-    });
+    public void Cancel(string key) => Save(db => db.Cancel(key));
+
+    public void Remove(Guid row) => Save(db => db.Set<SwimOutboxRow>().Where(one => one.Id == row).ExecuteDelete());
 
     public SubmitWorkflowRequest? Find(Guid row)
     {

@@ -37,18 +37,19 @@ internal sealed class AllowList(HangfireJobsOptions options)
     }
 
     /// <summary>Returns a job in the form of Hangfire's storage API, which reports a failure to load it instead of throwing.</summary>
-    public JobData DataOf(JobPayload payload, IReadOnlyDictionary<string, string?> parameters, string? state)
+    /// <remarks>A job that has been <paramref name="loaded"/> already isn't deserialized again.</remarks>
+    public JobData DataOf(JobPayload payload, Dictionary<string, string?> parameters, string? state, Job? loaded = null)
     {
         var data = new JobData
         {
             InvocationData = payload.Call.ToInvocation(),
             CreatedAt = payload.CreatedAt,
-            ParametersSnapshot = parameters.ToDictionary(),
+            ParametersSnapshot = parameters,
             State = state,
         };
         try
         {
-            data.Job = Load(payload.Call, parameters.Values);
+            data.Job = loaded ?? Load(payload.Call, parameters.Values);
         }
         catch (JobLoadException error)
         {
@@ -64,6 +65,13 @@ internal sealed class AllowList(HangfireJobsOptions options)
     {
         Require(job.Method.DeclaringType!);
         CheckData(call, parameters);
+    }
+
+    /// <summary>Checks the type names in serialized arguments or parameters.</summary>
+    /// <exception cref="InvalidOperationException">A type is not allowed.</exception>
+    public void CheckValues(IEnumerable<string?> values)
+    {
+        foreach (var type in NamedTypes.In(values)) RequireData(type);
     }
 
     private static bool IsContainer(Type type) => type.Namespace switch
@@ -86,7 +94,7 @@ internal sealed class AllowList(HangfireJobsOptions options)
         }
 
         var arguments = NamedTypes.MayBeIn(call.Arguments) ? SerializationHelper.Deserialize<string?[]>(call.Arguments) : null;
-        foreach (var type in NamedTypes.In((arguments ?? []).Concat(parameters))) RequireData(type);
+        CheckValues((arguments ?? []).Concat(parameters));
     }
 
     private void CheckSignature(MethodCall call)

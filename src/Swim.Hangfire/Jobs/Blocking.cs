@@ -8,15 +8,20 @@ internal static class Blocking
     /// <summary>Returns the task's result. The node needs the thread pool to produce it, so the pool grows while callers block.</summary>
     public static T Block<T>(this Task<T> call)
     {
-        if (call.IsCompleted || !Thread.CurrentThread.IsThreadPoolThread) return call.GetAwaiter().GetResult();
-        ThreadReserve.Enter();
+        if (call.IsCompleted) return call.GetAwaiter().GetResult();
+        var isOnPool = Thread.CurrentThread.IsThreadPoolThread;
+        if (isOnPool) ThreadReserve.Enter();
         try
         {
+            // The task's own wait would spin first, which takes the processor from the node that is to complete it.
+            var completed = new ManualResetEventSlim(initialState: false, spinCount: 0);
+            call.ContinueWith(_ => completed.Set(), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            completed.Wait();
             return call.GetAwaiter().GetResult();
         }
         finally
         {
-            ThreadReserve.Leave();
+            if (isOnPool) ThreadReserve.Leave();
         }
     }
 

@@ -98,8 +98,7 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
         if (job.Run.FinishedUnixMs > 0)
         {
             beforeErasing(job.StateName);
-            var task = job.Run.State == WorkflowState.Succeeded ? JobDocument.TaskId : "";
-            cluster.Client.RetryAsync(new() { WorkflowId = handle.Id, TaskId = task }).Block();
+            Retry(job.Run);
             // A job that was deleted before it was due starts waiting again.
             if (!job.IsBeforeQueue) return;
             job = WaitFor(job, static one => !one.IsBeforeQueue || one.Run!.Tasks[0].State == TaskState.Running);
@@ -108,6 +107,19 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
 
         if (job.StateName == AwaitingState.StateName) Release(job);
         else if (job.StateName == ScheduledState.StateName) handle.RunNowAsync().Block();
+    }
+
+    private void Retry(Workflow run)
+    {
+        try
+        {
+            var task = run.State == WorkflowState.Succeeded ? JobDocument.TaskId : "";
+            cluster.Client.RetryAsync(new() { WorkflowId = run.WorkflowId, TaskId = task }).Block();
+        }
+        catch (Client.SwimException rejected) when (rejected.Code == "NOTHING_TO_RETRY")
+        {
+            // Another caller has requeued the job since it was read.
+        }
     }
 
     private void Reschedule(StoredJob job, DateTime at)

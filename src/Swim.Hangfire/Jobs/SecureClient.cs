@@ -34,18 +34,22 @@ internal sealed class SecureClient(IServiceProvider services)
         }
     }
 
-    /// <summary>Returns the workflow of an attempt, after checking that an authenticated caller submitted it directly.</summary>
-    /// <remarks>
-    /// Child workflows and steps are written by handlers and workflow methods, which may pass on what their own callers sent. A workflow
-    /// without a submitter was stored before the cluster had TLS.
-    /// </remarks>
+    /// <summary>Returns the workflow of an attempt, after checking that it can be trusted.</summary>
     /// <exception cref="TaskFailedException">The workflow may not be the application's own.</exception>
     public Workflow Verify(TaskContext task)
     {
         var run = Client.GetAsync(task.WorkflowId, task.Namespace).Block();
-        var isAuthenticated = run.SubmittedBy.Length > 0 || Client.Surroundings.Nodes is ISimulatedNodes;
-        return isAuthenticated && run.ParentId.Length == 0 && task.TaskId == Swim.Client.Jobs.JobDocument.TaskId ? run : throw Foreign();
+        return IsTrusted(run) && task.TaskId == Swim.Client.Jobs.JobDocument.TaskId ? run : throw Foreign();
     }
+
+    /// <summary>Returns whether an authenticated caller has submitted a workflow directly.</summary>
+    /// <remarks>
+    /// Child workflows and steps are written by handlers and workflow methods, which may pass on what their own callers sent.
+    /// </remarks>
+    public bool IsTrusted(Workflow run) => run.ParentId.Length == 0 && IsAuthenticated(run.SubmittedBy);
+
+    /// <summary>Returns false for the empty name of a caller from before the cluster had TLS. A test cluster never has TLS.</summary>
+    public bool IsAuthenticated(string caller) => caller.Length > 0 || Client.Surroundings.Nodes is ISimulatedNodes;
 
     public static TaskFailedException Foreign() => new(
         "NOT_A_HANGFIRE_JOB", "This handler runs only jobs that were created through Hangfire's API, on a cluster with TLS.")

@@ -21,7 +21,9 @@ internal sealed class TransactionOutbox(HangfireJobsOptions options, IEnumerable
         outbox.Add(rows);
     });
 
-    public void Cancel(string id) => Save(outbox => outbox.Cancel(JobIds.KeyOf(id), JobIds.GuidOf(id)));
+    public void Cancel(string id) => Save(outbox => outbox.Cancel(JobIds.KeyOf(id)));
+
+    public void Remove(string id) => Save(outbox => outbox.Remove(JobIds.GuidOf(id)!.Value));
 
     public JobPayload? Find(string id) =>
         _candidates is [var outbox] && JobIds.GuidOf(id) is { } row && outbox.Find(row) is { } request

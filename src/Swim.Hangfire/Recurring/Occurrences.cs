@@ -23,17 +23,19 @@ internal sealed class Occurrences(SwimStorage storage, StorageSwitch startup, Mi
         if (occurrence.Cause == OccurrenceCause.TriggerJob) return occurrence.JobId;
         if (occurrence.Cause == OccurrenceCause.Schedule && storage.Old.Fires(recurring.Id, occurrence.Time)) return null;
 
+        using var connection = new SwimConnection(storage);
         // Occurrences pile up while no process serves a queue, and the recurring job may have been changed or removed meanwhile.
         if (storage.Recurring.Store.Find(recurring.Id) is { } current)
-            return occurrence.IsSkipped(current, DateTime.UtcNow) ? null : CreateJob(storage, current.Payload, occurrence);
+            return occurrence.IsSkipped(current, DateTime.UtcNow) ? null : CreateJob(storage, connection, current.Payload, occurrence);
 
         // A recurring job that has moved back to Hangfire still exists.
-        return plan.LeavesHangfireInCharge ? CreateJob(storage, recurring, occurrence) : null;
+        return plan.LeavesHangfireInCharge ? CreateJob(storage, connection, recurring, occurrence) : null;
     }
 
-    public static string? CreateJob(SwimStorage storage, RecurringPayload recurring, Occurrence occurrence)
+    /// <summary>Creates the job of an occurrence, and returns its ID unless a client filter has cancelled it.</summary>
+    public static string? CreateJob(SwimStorage storage, SwimConnection connection, RecurringPayload recurring, Occurrence occurrence)
     {
-        using var connection = new SwimConnection(storage) { NextId = occurrence.JobId };
+        connection.NextId = occurrence.JobId;
         var state = new EnqueuedState(recurring.Queue) { Reason = "Triggered by recurring job scheduler" };
         var parameters = new Dictionary<string, object>
         {

@@ -10,8 +10,7 @@ namespace Swim.Hangfire.Recurring;
 /// Reads and changes recurring jobs. Applications add them before their host starts, when the cluster may not be available yet, so such
 /// changes are held in memory until they can be saved.
 /// </summary>
-internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed, TransactionOutbox outbox, ILoggerFactory loggers)
-    : IDisposable
+internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed, ILoggerFactory loggers) : IDisposable
 {
     private readonly ScheduleStore _store = new(cluster, allowed);
     private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
@@ -31,8 +30,6 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
     public bool HasHeldChanges => !_held.IsEmpty;
 
     public void OnStarted() => (_hasStarted, _isHolding) = (true, false);
-
-    public void RequireNoTransaction() => outbox.RequireNoTransaction("changing or triggering a recurring job");
 
     public RecurringEntry? Find(string id)
     {
@@ -108,7 +105,7 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
     private void Write(string id, RecurringEntry? entry)
     {
         if (entry is null) _store.Remove(id);
-        else _store.Save(entry, keepsHistory: true);
+        else _store.Save(entry);
         _held.TryRemove(id, out _);
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Hangfire;
+using Swim.Client;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Jobs;
 using Swim.Client.Syntax;
@@ -40,21 +41,23 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed)
     }
 
     /// <summary>Creates or replaces a schedule. Saving the same definition again writes nothing.</summary>
-    /// <param name="entry">The recurring job.</param>
-    /// <param name="keepsHistory">Whether an existing schedule keeps its creation time and its last execution on Hangfire.</param>
-    public void Save(RecurringEntry entry, bool keepsHistory)
+    /// <remarks>An existing schedule keeps its creation time and its last execution on Hangfire.</remarks>
+    public void Save(RecurringEntry entry)
     {
         var payload = entry.Payload;
         if (Get(NameOf(payload.Id)) is { } schedule)
         {
             var old = StoredJson.ReadInput<RecurringPayload>(schedule.InputJson);
-            if (keepsHistory)
-                payload = payload with { CreatedAt = old.CreatedAt, LastExecution = old.LastExecution, LastJobId = old.LastJobId };
+            payload = payload with { CreatedAt = old.CreatedAt, LastExecution = old.LastExecution, LastJobId = old.LastJobId };
             if (payload == old && CronOf(schedule) == entry.Cron) return;
         }
 
-        cluster.Client.SaveScheduleAsync(RequestOf(entry with { Payload = payload }), [], CancellationToken.None).Block();
+        Replace(entry with { Payload = payload });
     }
+
+    /// <summary>Writes a schedule as it is, and returns whether it has been replicated.</summary>
+    public bool Replace(RecurringEntry entry) =>
+        cluster.Client.SaveScheduleAsync(RequestOf(entry), [], CancellationToken.None).Block().Replicated;
 
     /// <summary>Throws what <see cref="Save"/> would throw, without saving anything.</summary>
     public void Validate(RecurringEntry entry) =>
@@ -71,9 +74,10 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed)
     private static string CronOf(Schedule schedule) => ScheduleSyntax.Split(schedule.Cron).Expression;
 
     // Any submitter can choose a schedule's name, but only the application can use the adapter's handler.
-    private static bool IsRecurringJob(Schedule schedule)
+    private bool IsRecurringJob(Schedule schedule)
     {
-        if (schedule.DocumentJson.Length == 0) return false;
+        if (schedule.DocumentJson.Length == 0) throw OlderNodes.TooOld("how to return a schedule's document", null, "0.6");
+        if (!cluster.IsAuthenticated(schedule.SavedBy)) return false;
         using var document = JsonDocument.Parse(schedule.DocumentJson, new JsonDocumentOptions { MaxDepth = 1_000 });
         return document.RootElement.TryGetProperty("tasks", out var tasks) && tasks.GetArrayLength() == 1
             && tasks[0].TryGetProperty("tool", out var tool) && tool.ValueEquals(Tools.Occurrence);

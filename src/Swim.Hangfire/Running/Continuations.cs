@@ -18,7 +18,8 @@ internal sealed class Continuations(SwimStorage storage, StorageSwitch startup, 
     /// <summary>The reason that Hangfire gives when it deletes a continuation.</summary>
     public const string ConditionNotMet = "Continuation condition was not met";
 
-    private const int PollSecondsMax = 600;
+    // A job can snooze only 1,000 times, so a link that has polled this often hands over to a new one.
+    private const int PollsMax = 600;
 
     private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
 
@@ -37,8 +38,8 @@ internal sealed class Continuations(SwimStorage storage, StorageSwitch startup, 
             ?? storage.Old.StateOnWayBack(link.Parent) switch { { } state => new Parent(state, null), null => null }
             ?? throw Missing($"Job {link.Parent}, the parent of {link.Child}, has been deleted or is still in an outbox.");
         if (IsFinal(parent.State)) Settle(storage, child, parent.State);
-        else if (parent.WorkflowId is not null) storage.Jobs.StoreLink(link, parent.WorkflowId, task.WorkflowId);
-        else throw task.Snooze(TimeSpan.FromSeconds(Math.Min(task.Attempt, PollSecondsMax)));
+        else if (parent.WorkflowId is null && task.Attempt < PollsMax) throw task.Snooze(TimeSpan.FromSeconds(task.Attempt));
+        else storage.Jobs.StoreLink(link, parent.WorkflowId, task.WorkflowId);
 
         Parent InOld(global::Hangfire.Storage.IStorageConnection old) => new(old.GetStateData(link.Parent).Name, null);
     }
@@ -63,6 +64,22 @@ internal sealed class Continuations(SwimStorage storage, StorageSwitch startup, 
     {
         if (!IsFinal(parentState)) return;
         foreach (var child in storage.Jobs.ContinuationsOf(parentId)) Settle(storage, child, parentState);
+    }
+
+    /// <summary>Settles the continuations that still wait although their parent has finished.</summary>
+    public static void SettleOverlooked(SwimStorage storage, CancellationToken cancel)
+    {
+        var waiting = storage.Jobs.List(null, V1.WorkflowState.Running)
+            .Where(static row => row.TasksDone == 0 && row.Labels.ContainsKey(Tools.ParentLabel));
+        foreach (var rows in waiting.GroupBy(static row => row.Labels[Tools.ParentLabel], static row => row.WorkflowId))
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (storage.Jobs.Find(rows.Key)?.StateName is not { } state || !IsFinal(state)) continue;
+            foreach (var child in rows.Select(storage.Jobs.Read))
+            {
+                if (child?.StateName == AwaitingState.StateName && child.Payload.Parent!.Id == rows.Key) Settle(storage, child, state);
+            }
+        }
     }
 
     private static bool IsFinal(string state) => state == SucceededState.StateName || state == DeletedState.StateName;

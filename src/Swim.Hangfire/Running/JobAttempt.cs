@@ -112,13 +112,15 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private IState Perform()
     {
         var data = _connection.GetJobData(Payload.Id)!;
+        _job.Loaded = null;
         try
         {
             ParentOutcome.Pass(Payload, data.Job, _workflow, _connection);
+            if (Payload.Parent is not null) _storage.Allowed.CheckValues(Payload.Parameters.Values);
         }
-        catch (UnsupportedException lost)
+        catch (Exception error) when (error is UnsupportedException or InvalidOperationException)
         {
-            throw Fail(lost, "The result of the job's parent isn't available.");
+            throw Fail(error, "The result of the job's parent can't be used.");
         }
 
         var job = new BackgroundJob(Payload.Id, data.Job, data.CreatedAt, _job.Parameters);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client;
+using Swim.Client.Chores;
 using Swim.Client.Jobs;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Recurring;
@@ -13,7 +14,7 @@ internal static class JobHandlers
     public static void AddTo(SwimBuilder swim, List<ServerSetup> servers)
     {
         if (servers.Count == 0) return;
-        swim.Services.AddSingleton(new Workers(servers));
+        swim.Services.AddSingleton(new Workers(servers)).AddSingleton<Chore, ContinuationSweep>();
         swim.Services.AddSingleton<JobRunner>().AddSingleton<Continuations>().AddSingleton<Occurrences>();
         var slots = servers.SelectMany(static server => server.Queues, static (server, queue) => (Queue: queue, server.Workers))
             .AggregateBy(static one => one.Queue, 0, static (sum, one) => sum + one.Workers).ToList();

@@ -12,12 +12,15 @@ internal sealed class LocalJob(JobPayload payload)
     // The parameters share the 32 KiB of a checkpoint with the state.
     private const int ChangedBytesMax = 16 * 1024;
 
-    private readonly ConcurrentDictionary<string, string?> _changed = new();
+    private readonly ConcurrentDictionary<string, string?> _changed = new(concurrencyLevel: 1, capacity: 1);
 
     public JobPayload Payload => payload;
 
     /// <summary>The caller's own job while it is being created. It is null in an attempt.</summary>
     public Job? Created { get; init; }
+
+    /// <summary>The deserialized job of an attempt, until its method has run and may have changed the arguments.</summary>
+    public Job? Loaded { get; set; }
 
     /// <summary>Null until the first state is committed.</summary>
     public StateData? State { get; set; }
@@ -31,7 +34,7 @@ internal sealed class LocalJob(JobPayload payload)
     /// <summary>Called after each change to the parameters.</summary>
     public Action? OnChanged { get; set; }
 
-    public Dictionary<string, string?> Changed => new(_changed);
+    public Dictionary<string, string?> Changed => _changed.IsEmpty ? [] : new(_changed);
 
     public Dictionary<string, string?> Parameters => StoredJob.Merge(payload.Parameters, Changed);
 

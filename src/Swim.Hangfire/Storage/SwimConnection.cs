@@ -21,11 +21,18 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
     private readonly Dictionary<string, LocalJob> _local = [];
     private IStorageConnection? _old;
 
+    // Hangfire decides on a change from what it has just read, so the commit must start from the same data.
+    private StoredJob? _lastJob;
+    private (string Id, RecurringEntry? Entry)? _lastRecurringJob;
+
     /// <summary>Gets or sets the ID of the next job that is created. By default, the ID is random.</summary>
     public string? NextId { get; set; }
 
     /// <summary>Gets or sets what takes any lock other than Hangfire's own. It returns null if there is nothing to release.</summary>
     public Func<string, TimeSpan, IDisposable?>? Lock { get; set; }
+
+    /// <summary>Gets or sets whether a job that this connection has stored is on only one disk so far.</summary>
+    public bool HasUnreplicatedJob { get; set; }
 
     /// <summary>Gets whether Hangfire's continuation filter has accepted a continuation.</summary>
     public bool HasAddedContinuation { get; private set; }
@@ -52,7 +59,7 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
 
     public override IDisposable AcquireDistributedLock(string resource, TimeSpan timeout)
     {
-        // The cluster orders the changes to a job or schedule itself. The old storage's locks keep the import from moving it meanwhile.
+        // The cluster has no locks. Those of the old storage keep the import from moving a job while it is being changed.
         if (resource.StartsWith(JobLockPrefix, StringComparison.Ordinal) && resource.EndsWith(JobLockSuffix, StringComparison.Ordinal))
         {
             var id = resource[JobLockPrefix.Length..^JobLockSuffix.Length];
@@ -71,8 +78,16 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
 
     public override JobData? GetJobData(string jobId)
     {
-        if (FindLocal(jobId) is { } local) return storage.Allowed.DataOf(local.Payload, local.Parameters, local.State?.Name);
-        return Read(jobId, job => storage.Allowed.DataOf(job.Payload, job.Parameters, job.StateName), old => old.GetJobData(jobId));
+        if (FindLocal(jobId) is not { } local) return Read(jobId, InCluster, old => old.GetJobData(jobId));
+        var data = storage.Allowed.DataOf(local.Payload, local.Parameters, local.State?.Name, local.Loaded);
+        local.Loaded = data.Job;
+        return data;
+
+        JobData InCluster(StoredJob job)
+        {
+            _lastJob = job;
+            return storage.Allowed.DataOf(job.Payload, job.Parameters, job.StateName);
+        }
     }
 
     public override StateData? GetStateData(string jobId) =>
@@ -84,6 +99,8 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
 
     public override void SetJobParameter(string id, string name, string? value)
     {
+        // A parameter that isn't allowed would keep the job from loading after its method has run.
+        storage.Allowed.CheckValues([value]);
         if (name == ContinuationsParameter) HasAddedContinuation = true;
         else if (OwnJob(id) is { } own) own.Set(name, value);
         else Read(id, job => RequireUnchanged(job, name, value), old => SetInOld(old, id, name, value));
@@ -92,7 +109,10 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
     public override Dictionary<string, string>? GetAllEntriesFromHash(string key)
     {
         var id = RecurringIdOf(key);
-        return OldRecurringJob(id) ?? (storage.Recurring.Find(id) is { } found ? RecurringHash.Of(found) : null);
+        if (OldRecurringJob(id) is { } old) return old;
+        var found = storage.Recurring.Find(id);
+        _lastRecurringJob = (id, found);
+        return found is null ? null : RecurringHash.Of(found);
     }
 
     public override string? GetValueFromHash(string key, string name) => GetAllEntriesFromHash(key)?.GetValueOrDefault(name);
@@ -123,6 +143,16 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
     public static UnsupportedException LockRefused(string resource) => new(
         $"distributed locks, and a filter or your code has asked for '{resource}'",
         "Use [DisableConcurrentExecution] on the job, or a lock in your own database.");
+
+    /// <summary>Returns the job as Hangfire has just read it, or null if it has read another since. The snapshot is used once.</summary>
+    public StoredJob? TakeLastJob(string id) => _lastJob?.Payload.Id == id ? Interlocked.Exchange(ref _lastJob, null) : null;
+
+    /// <summary>Returns a recurring job as Hangfire has just read it, or else as it is now.</summary>
+    public RecurringEntry? TakeLastRecurringJob(string id)
+    {
+        (var last, _lastRecurringJob) = (_lastRecurringJob, null);
+        return last?.Id == id ? last.Value.Entry : storage.Recurring.Find(id);
+    }
 
     /// <summary>Returns the fields of a recurring job that hasn't been imported yet, or null.</summary>
     public Dictionary<string, string>? OldRecurringJob(string id) => Old is { } old ? OldStorage.RecurringJobIn(old, id) : null;

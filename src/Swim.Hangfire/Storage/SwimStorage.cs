@@ -10,7 +10,7 @@ namespace Swim.Hangfire.Storage;
 /// <summary>The storage that Hangfire's client, filters and monitoring API use. Design: docs/internals/hangfire.md.</summary>
 internal sealed class SwimStorage(
     SecureClient cluster, ClusterJobs jobs, JobChanges changes, RecurringSchedules recurring, AllowList allowed, JobPipeline pipeline,
-    OldStorage old) : JobStorage
+    TransactionOutbox outbox, OldStorage old) : JobStorage
 {
     private static readonly string[] Features =
         [JobStorageFeatures.JobQueueProperty, JobStorageFeatures.Monitoring.AwaitingJobs, JobStorageFeatures.Monitoring.DeletedStateGraphs];
@@ -28,6 +28,8 @@ internal sealed class SwimStorage(
     public AllowList Allowed => allowed;
 
     public JobPipeline Pipeline => pipeline;
+
+    public TransactionOutbox Outbox => outbox;
 
     public OldStorage Old => old;
 

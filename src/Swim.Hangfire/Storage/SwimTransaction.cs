@@ -50,7 +50,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     {
         if (_queues.Keys.Except(_states.Keys).Any())
             throw new UnsupportedException("adding a job to a queue without changing its state", "Use Requeue.");
-        if (_recurring.Count > 0) storage.Recurring.RequireNoTransaction();
+        if (_recurring.Count > 0) storage.Outbox.RequireNoTransaction("changing or triggering a recurring job");
         foreach (var (id, state) in _states) ChangeState(id, state);
         foreach (var (id, fields) in _recurring) ChangeRecurringJob(id, fields);
     }
@@ -66,6 +66,9 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
             case { } running:
                 running.State = StoredJob.Describe(state);
                 break;
+            case null when connection.TakeLastJob(id) is { } stored:
+                InCluster(stored);
+                break;
             default:
                 _ = connection.Read(id, InCluster, old => OldStorage.Apply(storage.Old.Storage!, old, id, state))
                     ?? throw new InvalidOperationException($"Job {id} doesn't exist. It may have just been deleted.");
@@ -74,9 +77,19 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
 
         IState InCluster(StoredJob job)
         {
+            if (state is DeletedState && job.Run is null && storage.Outbox.IsInTransaction) PostponeRow(job.Payload);
             storage.Changes.Apply(job, state, queue, outcome => Continuations.SettleAll(storage, id, outcome));
             return state;
         }
+    }
+
+    // Outbox rows arrive in any order, so the job must not be due before its cancellation arrives. Dropping its row instead would leave
+    // its continuations without a parent.
+    private void PostponeRow(JobPayload payload)
+    {
+        var job = storage.Allowed.Load(payload.Call);
+        storage.Outbox.Remove(payload.Id);
+        NewJobs.Store(storage, payload with { Parent = null, DueAt = DateTime.MaxValue }, job);
     }
 
     private void Store(LocalJob job, IState state, string? queue)
@@ -97,7 +110,8 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
 
         var payload = job.Payload with { Parameters = job.Parameters };
         storage.Allowed.Check(job.Created!, payload.Call, payload.Parameters.Values);
-        NewJobs.Store(storage, NewJobs.InState(storage, payload, job.Created!, state, queue), job.Created!);
+        var isReplicated = NewJobs.Store(storage, NewJobs.InState(storage, payload, job.Created!, state, queue), job.Created!);
+        connection.HasUnreplicatedJob |= !isReplicated;
         connection.Forget(payload.Id);
     }
 
@@ -121,7 +135,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
         }
         else if (RecurringHash.ChangesDefinition(fields))
         {
-            var hash = storage.Recurring.Find(id) is { } current ? RecurringHash.Of(current) : [];
+            var hash = connection.TakeLastRecurringJob(id) is { } current ? RecurringHash.Of(current) : [];
             foreach (var (name, value) in fields) hash[name] = value;
             storage.Recurring.Save(RecurringHash.Read(id, hash));
         }

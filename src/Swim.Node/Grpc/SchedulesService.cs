@@ -141,6 +141,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     {
         var shown = await _core.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false);
         var schedule = shown.View is { } view ? ScheduleMapping.ToProto(view, NowMs) : new Schedule { Name = command.Name };
+        schedule.Replicated = shown.Acked >= Core.Contract.AckLevel.K;
         schedule.DocumentJson = Encoding.UTF8.GetString(shown.Definition.Span);
         schedule.InputJson = Encoding.UTF8.GetString(shown.Input.Span);
         if (shown.ReplacedTerms is { } old)

@@ -89,6 +89,22 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public async Task A_continuation_that_has_lost_its_link_is_released_by_the_sweep()
+    {
+        await using var host = await TestHost.NodeAsync();
+        var parent = host.Jobs.Schedule(() => Work(null!), TimeSpan.FromDays(1));
+        var child = host.Jobs.ContinueJobWith(parent, () => Work(null!));
+        var link = (await host.Swim.ListAsync(new() { NamePrefix = "hangfire:link" })).Workflows.Single();
+        await host.Swim.CancelAsync(link.WorkflowId);
+        host.Jobs.Requeue(parent);
+        await host.WaitForStateAsync(parent, "Succeeded");
+
+        await host.Web.Services.GetServices<Client.Chores.Chore>().OfType<Running.ContinuationSweep>().Single().RunAsync(default);
+
+        await host.WaitForStateAsync(child, "Succeeded");
+    }
+
+    [Fact]
     public async Task A_hundred_callers_on_pool_threads_do_not_starve_the_node()
     {
         await using var host = await TestHost.NodeAsync();

@@ -118,6 +118,20 @@ public sealed class AllowListTests : IDisposable
         Assert.Empty((await host.Swim.ListAsync(new())).Workflows);
     }
 
+    [Fact]
+    public async Task A_result_that_is_not_allowed_fails_the_continuation_before_it_runs()
+    {
+        await using var host = await TestHost.NodeAsync();
+        GlobalConfiguration.Configuration.UseSerializerSettings(new() { TypeNameHandling = TypeNameHandling.Objects });
+        var parent = host.Jobs.Schedule<Targets<int>>(jobs => jobs.Produce(), TimeSpan.FromDays(1));
+        var child = host.Jobs.ContinueJobWith<Targets<int>>(parent, jobs => jobs.Consume(null));
+
+        host.Jobs.Requeue(parent);
+
+        await host.WaitForStateAsync(child, "Failed");
+        Assert.Contains(nameof(UriCreationOptions), host.Monitor.FailedJobs(0, 1)[0].Value.ExceptionMessage);
+    }
+
     private static MethodCall CallWith(string argument) =>
         MethodCall.Of(Job.FromExpression<Targets<int>>(jobs => jobs.Take(null))) with
         {
@@ -129,6 +143,10 @@ public sealed class AllowListTests : IDisposable
         public object? Take(object? value) => value;
 
         public TValue Generic<TValue>(TValue value) => value;
+
+        public object Produce() => default(UriCreationOptions);
+
+        public object? Consume([FromResult] object? result) => result;
 
         public Version Declared(Version version) => version;
     }

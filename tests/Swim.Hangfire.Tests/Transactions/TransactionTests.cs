@@ -58,18 +58,19 @@ public sealed class TransactionTests(PostgreSqlServer server) : IClassFixture<Po
         await using var host = await StartAsync();
         var earlier = host.Jobs.Schedule(() => Record(_name), TimeSpan.FromHours(1));
         var awaiting = host.Jobs.ContinueJobWith(host.Jobs.Schedule(() => Record(_name), TimeSpan.FromHours(1)), () => Record(_name));
-        string fresh;
+        string fresh, cleanup;
         using (var scope = new TransactionScope())
         {
             fresh = host.Jobs.Enqueue(() => Record(_name));
+            cleanup = host.Jobs.ContinueJobWith(fresh, () => Record("cleanup"), JobContinuationOptions.OnAnyFinishedState);
             Assert.All([earlier, awaiting, fresh], id => Assert.True(host.Jobs.Delete(id)));
             scope.Complete();
         }
 
         await host.WaitForStateAsync(earlier, "Deleted");
         await host.WaitForStateAsync(awaiting, "Deleted");
-        await Wait.UntilAsync(() => CountJobRows(host) == 0);
-        Assert.Null(host.StateOf(fresh));
+        await host.WaitForStateAsync(cleanup, "Succeeded");
+        Assert.Equal("Deleted", host.StateOf(fresh));
         Assert.DoesNotContain(_name, Ran);
     }
 

@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Logging;
+using Swim.Client;
+using Swim.Client.Chores;
+using Swim.Hangfire.Startup;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Running;
+
+/// <summary>
+/// Looks for continuations that have no link left. A backup can contain a continuation without its link, or a finished link without its
+/// signal, and a continuation that is retried through Swim's API starts waiting again.
+/// </summary>
+internal sealed class ContinuationSweep(SwimStorage storage, StorageSwitch startup, ILoggerFactory loggers) : Chore
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
+
+    public override TimeSpan Period => TimeSpan.FromMinutes(15);
+
+    protected override string? Problem => null;
+
+    public override Task<TimeSpan?> RunAsync(CancellationToken cancel) =>
+        Task.Factory.StartNew(() => Sweep(cancel), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private TimeSpan? Sweep(CancellationToken cancel)
+    {
+        try
+        {
+            // A test cluster can't be restored, and would run a sweep for each quarter of an hour that its clock advances.
+            if (storage.Cluster.Client.Surroundings.Nodes is ISimulatedNodes) return null;
+            startup.WaitUntilStarted(cancel);
+            Continuations.SettleOverlooked(storage, cancel);
+            return null;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The application's filters can throw anything.
+            if (!cancel.IsCancellationRequested) HangfireLog.SweepFailed(loggers.CreateLogger(HangfireLog.Category), error);
+            return RetryDelay;
+        }
+    }
+}
