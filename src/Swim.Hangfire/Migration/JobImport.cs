@@ -17,8 +17,11 @@ internal sealed class JobImport(SwimStorage storage)
 {
     private const int BatchSize = 200, Threads = 4;
 
-    // A job that is locked now is left for the next pass.
-    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(100);
+    // A job that is locked now is left for the next pass. Instances go through the same list, so waiting would make them take turns.
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(1);
+
+    // Finding these reads every failed job, so it is done once. They are needed only for the report.
+    private List<string>? _childrenOfFailed;
 
     private JobStorage Old => storage.Old.Storage!;
 
@@ -28,23 +31,34 @@ internal sealed class JobImport(SwimStorage storage)
         using var old = Old.GetConnection();
         MoveAll(OldJobList.Independent(Old, old), report, mayContinue);
         var awaiting = OldJobList.Awaiting(Old, old);
+        report.Try(() => awaiting.UnionWith(_childrenOfFailed ??= OldJobList.ChildrenOfFailed(Old, old)));
+        awaiting.UnionWith(report.TakeChildren());
         var parents = new Dictionary<string, string>();
         foreach (var id in awaiting)
         {
-            if (old.GetStateData(id) is { Name: "Awaiting" } state) parents[id] = state.Data["ParentId"];
+            report.Try(() =>
+            {
+                if (old.GetStateData(id) is { Name: "Awaiting" } state) parents[id] = state.Data["ParentId"];
+            });
         }
 
         // A continuation moves after its parent, so that it stays wherever the parent stays.
         var children = parents.ToLookup(static child => child.Value, static child => child.Key);
         var generation = parents.Where(child => !parents.ContainsKey(child.Value)).Select(static child => child.Key).ToList();
+        var seen = generation.ToHashSet();
         while (generation.Count > 0)
         {
             MoveAll([.. generation.Select(static id => (id, (string?)null))], report, mayContinue);
-            generation = [.. generation.SelectMany(id => children[id])];
+            generation = [.. generation.SelectMany(id => children[id]).Concat(report.TakeChildren()).Where(seen.Add)];
         }
     }
 
     private static string Describe(string id) => $"Job {id}";
+
+    private static bool IsWaiting(StateData? state) => state?.Name is "Enqueued" or "Processing" or "Scheduled" or "Awaiting";
+
+    private static string KeyTaken(string id) =>
+        $"The key '{JobIds.KeyOf(id)}' belongs to another workflow, or to one that has been deleted.";
 
     private static (IState State, ImportedKind Kind)? ReadState(StateData state, Job job) => state.Name switch
     {
@@ -82,26 +96,27 @@ internal sealed class JobImport(SwimStorage storage)
         using var old = Old.GetConnection();
         while (pending.TryDequeue(out var job))
         {
-            try
+            report.Try(() =>
             {
+                // Reading is cheaper than locking, and another instance may have moved the job since it was listed.
+                if (!IsWaiting(old.GetStateData(job.Id))) return;
                 using var _ = report.IsDryRun ? null : old.AcquireDistributedJobLock(job.Id, LockTimeout);
                 if (Move(old, job.Id, job.Queue, report) is { } reason) report.Staying[Describe(job.Id)] = reason;
-            }
-            catch (DistributedLockTimeoutException)
-            {
-                report.IsUnfinished = true;
-            }
+            });
         }
     }
 
     // Returns why the job stays, or null if it has moved, will move later, or no longer needs to.
     private string? Move(IStorageConnection old, string id, string? queue, ImportReport report)
     {
-        if (old.GetStateData(id) is not { Name: "Enqueued" or "Processing" or "Scheduled" or "Awaiting" } state) return null;
+        if (old.GetStateData(id) is not { } state || !IsWaiting(state)) return null;
         if (old.GetJobData(id) is not { } data) return null;
+        var children = OldJobList.ChildrenToTrack(Old, old, id);
+        report.AddChildren(children);
         if (data.LoadException is { } unloadable) return $"It can't be loaded: {unloadable.InnerException?.Message}";
         if (state.Name == AwaitingState.StateName && WhyParentStays(old, state.Data["ParentId"], report) is { } reason) return reason;
         var parameters = Old.GetMonitoringApi().JobDetails(id)?.Properties ?? new Dictionary<string, string>();
+        var wasStarted = parameters.TryGetValue(JobCopy.StartedParameter, out var started) && started == "true";
 
         JobPayload payload;
         ImportedKind kind;
@@ -116,34 +131,32 @@ internal sealed class JobImport(SwimStorage storage)
             return error.Message;
         }
 
-        if (report.IsDryRun) report.Count(kind);
-        return report.IsDryRun ? null : Copy(old, payload, data.Job, kind, report);
-    }
-
-    private string? Copy(IStorageConnection old, JobPayload payload, Job job, ImportedKind kind, ImportReport report)
-    {
-        bool isReplicated;
-        try
+        if (!report.IsDryRun)
         {
-            isReplicated = NewJobs.Store(storage, payload, job);
+            try
+            {
+                var outcome = JobCopy.Store(storage, old, payload, data.Job, wasStarted);
+                if (outcome == CopyOutcome.KeyTaken) return KeyTaken(id);
+                if (outcome == CopyOutcome.Unreplicated)
+                {
+                    report.IsUnfinished = true;
+                    return null;
+                }
+            }
+            catch (SwimException rejected) when (rejected.Code == SwimErrorCodes.InvalidArgument)
+            {
+                return rejected.Message;
+            }
+
+            OldJobList.AddAwaiting(old, children);
+            // Filters would start the job's continuations in the old storage.
+            OldStorage.Apply(Old, old, id, new DeletedState { Reason = OldStorage.MovedReason });
         }
-        catch (SwimException rejected) when (rejected.Code is SwimErrorCodes.KeyTaken or SwimErrorCodes.InvalidArgument)
+        else if (JobCopy.IsIdTaken(storage, payload))
         {
-            return rejected.Message;
+            return KeyTaken(id);
         }
 
-        // The key may belong to a job with the same ID from another database, or to a workflow that isn't a Hangfire job.
-        var copy = storage.Jobs.Find(payload.Id)?.Payload;
-        if (copy?.CreatedAt != payload.CreatedAt || copy.Call.Method != payload.Call.Method)
-            return $"The key '{JobIds.KeyOf(payload.Id)}' belongs to another workflow, or to one that has been deleted.";
-        if (!isReplicated)
-        {
-            report.IsUnfinished = true;
-            return null;
-        }
-
-        // Filters would start the job's continuations in the old storage.
-        OldStorage.Apply(Old, old, payload.Id, new DeletedState { Reason = OldStorage.MovedReason });
         report.Count(kind);
         return null;
     }
@@ -154,7 +167,9 @@ internal sealed class JobImport(SwimStorage storage)
         if (!JobIds.IsPossible(id)) throw new FormatException("Its ID is too long, or contains a control character.");
         var (state, kind) = ReadState(stored, data.Job)!.Value;
         var call = data.InvocationData is { } original ? MethodCall.Of(original) with { Queue = data.Job.Queue } : MethodCall.Of(data.Job);
-        var kept = parameters.Where(static one => one.Key != SwimConnection.ContinuationsParameter)
+        // Redis lists the job's own queue among its parameters.
+        var kept = parameters.Where(static one => one.Key is not (SwimConnection.ContinuationsParameter or JobCopy.StartedParameter))
+            .Where(one => one.Key != "Queue" || one.Value != data.Job.Queue)
             .ToDictionary(static one => one.Key, static string? (one) => one.Value);
         storage.Allowed.Check(data.Job, call, kept.Values);
         var createdAt = data.CreatedAt.Kind == DateTimeKind.Local ? data.CreatedAt.ToUniversalTime() : data.CreatedAt;

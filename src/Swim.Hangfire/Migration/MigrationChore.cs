@@ -103,6 +103,7 @@ internal sealed class MigrationChore(
             // Recurring jobs come first, because their next occurrence shouldn't wait for a large backlog.
             recurring.Run(report, mayContinue);
             jobs.Run(report, mayContinue);
+            report.ThrowIfFailed();
             return report;
         }
         finally

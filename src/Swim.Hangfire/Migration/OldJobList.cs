@@ -1,6 +1,9 @@
 using Hangfire;
+using Hangfire.Common;
+using Hangfire.States;
 using Hangfire.Storage;
 using Hangfire.Storage.Monitoring;
+using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Migration;
 
@@ -8,6 +11,7 @@ namespace Swim.Hangfire.Migration;
 internal static class OldJobList
 {
     private const int PageSize = 1_000;
+    private const string AwaitingSet = "awaiting";
 
     /// <summary>Returns the jobs that don't wait for a parent, each with its queue if it is in one.</summary>
     public static List<(string Id, string? Queue)> Independent(JobStorage storage, IStorageConnection old)
@@ -17,14 +21,17 @@ internal static class OldJobList
         foreach (var queue in monitor.Queues().Select(static queue => queue.Name))
         {
             // A deleted job stays in its queue until a worker takes it out, and a moved job counts as deleted.
-            var fetched = Pages(monitor.FetchedCount(queue), from => monitor.FetchedJobs(queue, from, PageSize), static _ => true);
-            var queued = Pages(
-                monitor.EnqueuedCount(queue), from => monitor.EnqueuedJobs(queue, from, PageSize), static job => job.InEnqueuedState);
+            var fetched = Pages(monitor.FetchedCount(queue), from => monitor.FetchedJobs(queue, from, PageSize))
+                .Where(static job => !IsFinished(job.Value.State)).Select(static job => job.Key);
+            // Redis lists the newest job first.
+            var queued = Pages(monitor.EnqueuedCount(queue), from => monitor.EnqueuedJobs(queue, from, PageSize))
+                .Where(static job => !IsFinished(job.Value.State)).Select(static job => (job.Key, job.Value.EnqueuedAt))
+                .OrderBy(static job => job.EnqueuedAt).Select(static job => job.Key);
             jobs.AddRange(fetched.Concat(queued).Select(id => (id, (string?)queue)));
         }
 
         // No server is running, so a job that is still being processed was interrupted.
-        var interrupted = Pages(monitor.ProcessingCount(), from => monitor.ProcessingJobs(from, PageSize), static _ => true);
+        var interrupted = Pages(monitor.ProcessingCount(), from => monitor.ProcessingJobs(from, PageSize)).Select(static job => job.Key);
         // An entry is the ID, or the queue and the ID.
         var delayed = old.GetAllItemsFromSet("schedule").Select(static entry => entry[(entry.IndexOf(':') + 1)..]);
         jobs.AddRange(interrupted.Concat(delayed).Select(static id => (id, (string?)null)));
@@ -33,20 +40,64 @@ internal static class OldJobList
 
     public static HashSet<string> Awaiting(JobStorage storage, IStorageConnection old)
     {
-        var ids = old.GetAllItemsFromSet("awaiting").ToHashSet();
-        if (storage.HasFeature(JobStorageFeatures.Monitoring.AwaitingJobs) && storage.GetMonitoringApi() is JobStorageMonitor monitor)
-            ids.UnionWith(Pages(monitor.AwaitingCount(), from => monitor.AwaitingJobs(from, PageSize), static _ => true));
+        var ids = old.GetAllItemsFromSet(AwaitingSet).ToHashSet();
+        if (!ListsAwaitingItself(storage) || storage.GetMonitoringApi() is not JobStorageMonitor monitor) return ids;
+        try
+        {
+            ids.UnionWith(Pages(monitor.AwaitingCount(), from => monitor.AwaitingJobs(from, PageSize)).Select(static job => job.Key));
+        }
+        catch (Newtonsoft.Json.JsonException)
+        {
+            // Redis can't parse its own list, which has the same jobs as the set.
+        }
+
         return ids;
     }
 
-    private static IEnumerable<string> Pages<T>(long count, Func<int, JobList<T>> read, Func<T, bool> isWanted)
+    /// <summary>Returns the waiting continuations of a job, if <see cref="Awaiting"/> may not list them.</summary>
+    public static List<string> ChildrenToTrack(JobStorage storage, IStorageConnection old, string parent)
+    {
+        if (!ListsAwaitingItself(storage)) return [];
+        var children = SerializationHelper.Deserialize<List<Child>>(old.GetJobParameter(parent, SwimConnection.ContinuationsParameter));
+        return [.. (children ?? []).Select(static child => child.JobId).OfType<string>().Where(IsAwaiting)];
+
+        bool IsAwaiting(string id) => OldStorage.StateIn(old, id)?.Name == AwaitingState.StateName;
+    }
+
+    /// <summary>Returns <see cref="ChildrenToTrack"/> for all failed jobs.</summary>
+    public static List<string> ChildrenOfFailed(JobStorage storage, IStorageConnection old)
+    {
+        if (!ListsAwaitingItself(storage)) return [];
+        var monitor = storage.GetMonitoringApi();
+        var failed = Pages(monitor.FailedCount(), from => monitor.FailedJobs(from, PageSize));
+        return [.. failed.SelectMany(job => ChildrenToTrack(storage, old, job.Key))];
+    }
+
+    /// <summary>Lists continuations, so that they are still found after their parent has moved. Hangfire removes each entry.</summary>
+    public static void AddAwaiting(IStorageConnection old, List<string> ids)
+    {
+        if (ids.Count == 0) return;
+        using var transaction = old.CreateWriteTransaction();
+        foreach (var id in ids) transaction.AddToSet(AwaitingSet, id, JobHelper.ToTimestamp(DateTime.UtcNow));
+        transaction.Commit();
+    }
+
+    // Hangfire doesn't fill its set for such a storage. Redis reads only that set, so there a continuation is known only to its parent.
+    private static bool ListsAwaitingItself(JobStorage storage) => storage.HasFeature(JobStorageFeatures.Monitoring.AwaitingJobs);
+
+    // Several storages report InEnqueuedState as true for any job, so the name of the state decides.
+    private static bool IsFinished(string? state) => state == DeletedState.StateName || state == SucceededState.StateName;
+
+    private static IEnumerable<KeyValuePair<string, T>> Pages<T>(long count, Func<int, JobList<T>> read)
     {
         for (var from = 0; from < count; from += PageSize)
         {
-            foreach (var (id, job) in read(from))
+            foreach (var job in read(from))
             {
-                if (job is not null && isWanted(job)) yield return id;
+                if (job.Value is not null) yield return job;
             }
         }
     }
+
+    private sealed record Child(string? JobId);
 }

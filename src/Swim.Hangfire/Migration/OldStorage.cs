@@ -16,6 +16,9 @@ internal sealed class OldStorage(MigrationPlan plan)
     /// <summary>The reason in the deleted state of a job that has been imported.</summary>
     public const string MovedReason = "Moved to Swim";
 
+    /// <summary>How long before its creation time Hangfire looks for a recurring job's first occurrence.</summary>
+    public static readonly TimeSpan FirstOccurrenceLead = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan RecurringLockTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Null if the application has configured none.</summary>
@@ -116,12 +119,14 @@ internal sealed class OldStorage(MigrationPlan plan)
     {
         if (InUse is not { } storage) return false;
         using var old = storage.GetConnection();
-        if (RecurringJobIn(old, id) is null) return false;
+        if (plan.Direction != MigrationDirection.Return && RecurringJobIn(old, id) is null) return false;
 
-        // The import holds this lock from when it looks for an overdue occurrence until it has removed the job.
+        // The import holds this lock from when it looks for an overdue occurrence until it has removed the job. On the way back, Hangfire
+        // holds it from when it chooses the first occurrence until it has stored the job.
         using var _ = LockRecurringJob(old, id, RecurringLockTimeout);
-        return RecurringJobIn(old, id) is { } hash
-            && !(JobHelper.DeserializeNullableDateTime(hash.GetValueOrDefault(RecurringHash.CreatedAt))?.ToUniversalTime() > time);
+        if (RecurringJobIn(old, id) is not { } hash) return false;
+        var created = JobHelper.DeserializeNullableDateTime(hash.GetValueOrDefault(RecurringHash.CreatedAt))?.ToUniversalTime();
+        return created is null || time > created - FirstOccurrenceLead;
     }
 
     private sealed class HeldLock(IStorageConnection connection, IDisposable held) : IDisposable

@@ -19,21 +19,17 @@ internal sealed class RecurringImport(SwimStorage storage)
         using var old = storage.Old.Storage!.GetConnection();
         foreach (var id in old.GetAllItemsFromSet(SwimConnection.RecurringSet))
         {
-            try
-            {
-                if (!mayContinue())
-                {
-                    report.IsUnfinished = true;
-                    return;
-                }
-
-                using var _ = report.IsDryRun ? null : OldStorage.LockRecurringJob(old, id, LockTimeout);
-                if (OldStorage.RecurringJobIn(old, id) is { } hash) Move(old, id, hash, report);
-            }
-            catch (DistributedLockTimeoutException)
+            if (!mayContinue())
             {
                 report.IsUnfinished = true;
+                return;
             }
+
+            report.Try(() =>
+            {
+                using var _ = report.IsDryRun ? null : OldStorage.LockRecurringJob(old, id, LockTimeout);
+                if (OldStorage.RecurringJobIn(old, id) is { } hash) Move(old, id, hash, report);
+            });
         }
     }
 

@@ -1,4 +1,5 @@
 using Hangfire;
+using Hangfire.Common;
 using Hangfire.States;
 using Swim.Hangfire.Recurring;
 using Swim.Hangfire.Storage;
@@ -15,18 +16,14 @@ internal sealed class WayBack(SwimStorage storage, MigrationPlan plan)
     /// <summary>Returns the numbers of unfinished jobs and of recurring jobs that remain in Swim.</summary>
     public (int Jobs, int Recurring) Run()
     {
-        var remaining = 0;
+        var (remaining, pass) = (0, new ImportReport(isDryRun: false));
         foreach (var entry in storage.Recurring.Store.List())
         {
             var id = entry.Payload.Id;
-            if (!_copied.TryGetValue(id, out var copiedAt))
-            {
-                Copy(entry);
-                _copied[id] = copiedAt = DateTime.UtcNow;
-            }
+            if (!_copied.ContainsKey(id)) pass.Try(() => Copy(entry));
 
             // Until it is removed, the schedule can still catch up on an occurrence from before the copy, such as during this restart.
-            if (DateTime.UtcNow - copiedAt < plan.Import.Interval)
+            if (!_copied.TryGetValue(id, out var copiedAt) || DateTime.UtcNow - copiedAt < plan.Import.Interval)
             {
                 remaining++;
                 continue;
@@ -36,6 +33,7 @@ internal sealed class WayBack(SwimStorage storage, MigrationPlan plan)
             _copied.Remove(id);
         }
 
+        pass.ThrowIfFailed();
         return (storage.Jobs.List(null, WorkflowState.Running, WorkflowState.Cancelling).Count(), remaining);
     }
 
@@ -43,9 +41,14 @@ internal sealed class WayBack(SwimStorage storage, MigrationPlan plan)
     {
         var (payload, target) = (entry.Payload, storage.Old.Storage!);
         using var old = target.GetConnection();
-        // The application has added it again at startup, so that version is newer.
-        if (OldStorage.RecurringJobIn(old, payload.Id) is not null) return;
+        // If the application has added it again at startup, that version is newer.
+        if (OldStorage.RecurringJobIn(old, payload.Id) is null) Add(entry, target);
+        _copied[payload.Id] = DateTime.UtcNow;
+    }
 
+    private void Add(RecurringEntry entry, JobStorage target)
+    {
+        var payload = entry.Payload;
         var options = new RecurringJobOptions
         {
             TimeZone = TimeZoneInfo.FindSystemTimeZoneById(payload.TimeZoneId),
@@ -54,6 +57,10 @@ internal sealed class WayBack(SwimStorage storage, MigrationPlan plan)
             QueueName = payload.Queue ?? EnqueuedState.DefaultQueue,
 #pragma warning restore CS0618
         };
-        new RecurringJobManager(target).AddOrUpdate(payload.Id, storage.Allowed.Load(payload.Call), entry.Cron, options);
+        // With the real time, Hangfire would repeat an occurrence that Swim has just run.
+        var manager = new RecurringJobManager(
+            target, JobFilterProviders.Providers, new DefaultTimeZoneResolver(),
+            static () => DateTime.UtcNow + OldStorage.FirstOccurrenceLead);
+        manager.AddOrUpdate(payload.Id, storage.Allowed.Load(payload.Call), entry.Cron, options);
     }
 }
