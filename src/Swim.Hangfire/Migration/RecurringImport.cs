@@ -43,7 +43,11 @@ internal sealed class RecurringImport(SwimStorage storage)
             var entry = RecurringHash.Read(id, hash);
             entry = entry with { Payload = entry.Payload with { LastExecution = entry.LastExecution, LastJobId = entry.LastJobId } };
             storage.Recurring.Store.Validate(entry);
-            if (!report.IsDryRun) Copy(entry);
+            if (!report.IsDryRun && !Copy(entry))
+            {
+                report.IsUnfinished = true;
+                return;
+            }
         }
         catch (Exception error) when (error is not (SwimException { Retryable: true } or OutOfMemoryException))
         {
@@ -55,10 +59,14 @@ internal sealed class RecurringImport(SwimStorage storage)
         report.Count(ImportedKind.Recurring);
     }
 
-    // The schedule is saved first, so that each occurrence is either overdue here or still to come there.
-    private void Copy(RecurringEntry entry)
+    // The schedule is saved first, so that each occurrence is either overdue here or still to come there. Returns false until the
+    // schedule and the overdue job have been replicated.
+    private bool Copy(RecurringEntry entry)
     {
-        storage.Recurring.Store.Save(entry, keepsHistory: false);
-        if (OverdueTimeOf(entry) is { } time) Occurrences.CreateJob(storage, entry.Payload, Occurrence.At(entry.Payload.Id, time));
+        if (!storage.Recurring.Store.Replace(entry)) return false;
+        if (OverdueTimeOf(entry) is not { } time) return true;
+        using var connection = new SwimConnection(storage);
+        Occurrences.CreateJob(storage, connection, entry.Payload, Occurrence.At(entry.Payload.Id, time));
+        return !connection.HasUnreplicatedJob;
     }
 }
