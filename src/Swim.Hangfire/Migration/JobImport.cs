@@ -20,6 +20,8 @@ internal sealed class JobImport(SwimStorage storage)
     // A job that is locked now is left for the next pass. Instances go through the same list, so waiting would make them take turns.
     private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(1);
 
+    private readonly MovedQueues _movedQueues = new();
+
     // Finding these reads every failed job, so it is done once. They are needed only for the report.
     private List<string>? _childrenOfFailed;
 
@@ -29,7 +31,7 @@ internal sealed class JobImport(SwimStorage storage)
     public void Run(ImportReport report, Func<bool> mayContinue)
     {
         using var old = Old.GetConnection();
-        MoveAll(OldJobList.Independent(Old, old), report, mayContinue);
+        MoveAll(OldJobList.Independent(Old, old, _movedQueues), report, mayContinue);
         var awaiting = OldJobList.Awaiting(Old, old);
         report.Try(() => awaiting.UnionWith(_childrenOfFailed ??= OldJobList.ChildrenOfFailed(Old, old)));
         awaiting.UnionWith(report.TakeChildren());

@@ -14,7 +14,7 @@ internal static class OldJobList
     private const string AwaitingSet = "awaiting";
 
     /// <summary>Returns the jobs that don't wait for a parent, each with its queue if it is in one.</summary>
-    public static List<(string Id, string? Queue)> Independent(JobStorage storage, IStorageConnection old)
+    public static List<(string Id, string? Queue)> Independent(JobStorage storage, IStorageConnection old, MovedQueues moved)
     {
         var monitor = storage.GetMonitoringApi();
         var jobs = new List<(string Id, string? Queue)>();
@@ -23,11 +23,7 @@ internal static class OldJobList
             // A deleted job stays in its queue until a worker takes it out, and a moved job counts as deleted.
             var fetched = Pages(monitor.FetchedCount(queue), from => monitor.FetchedJobs(queue, from, PageSize))
                 .Where(static job => !IsFinished(job.Value.State)).Select(static job => job.Key);
-            // Redis lists the newest job first.
-            var queued = Pages(monitor.EnqueuedCount(queue), from => monitor.EnqueuedJobs(queue, from, PageSize))
-                .Where(static job => !IsFinished(job.Value.State)).Select(static job => (job.Key, job.Value.EnqueuedAt))
-                .OrderBy(static job => job.EnqueuedAt).Select(static job => job.Key);
-            jobs.AddRange(fetched.Concat(queued).Select(id => (id, (string?)queue)));
+            jobs.AddRange(fetched.Concat(Queued(monitor, queue, moved)).Select(id => (id, (string?)queue)));
         }
 
         // No server is running, so a job that is still being processed was interrupted.
@@ -80,6 +76,19 @@ internal static class OldJobList
         using var transaction = old.CreateWriteTransaction();
         foreach (var id in ids) transaction.AddToSet(AwaitingSet, id, JobHelper.ToTimestamp(DateTime.UtcNow));
         transaction.Commit();
+    }
+
+    private static List<string> Queued(IMonitoringApi monitor, string queue, MovedQueues moved)
+    {
+        var length = monitor.EnqueuedCount(queue);
+        if (moved.Contains(queue, length)) return [];
+        // Redis lists the newest job first.
+        var ids = Pages(length, from => monitor.EnqueuedJobs(queue, from, PageSize))
+            .Where(static job => !IsFinished(job.Value.State)).Select(static job => (job.Key, job.Value.EnqueuedAt))
+            .OrderBy(static job => job.EnqueuedAt).Select(static job => job.Key).ToList();
+        // On Redis, a job that arrives during the listing changes the length, so the next pass finds what this one has missed.
+        moved.Record(queue, length, hasWaitingJobs: ids.Count > 0);
+        return ids;
     }
 
     // Hangfire doesn't fill its set for such a storage. Redis reads only that set, so there a continuation is known only to its parent.

@@ -190,7 +190,7 @@ public sealed class JobImportTests(OldStorages storages)
 
         await move.AssertRanAsync("first", "second");
         Assert.DoesNotContain($"job:{first}:state-lock", locks);
-        move.InOld(old => Assert.DoesNotContain(first, OldJobList.Independent(move.Old, old).Select(static job => job.Id)));
+        move.InOld(old => Assert.DoesNotContain(first, OldJobList.Independent(move.Old, old, new()).Select(static job => job.Id)));
     }
 
     [Theory, OnRedis]
@@ -225,6 +225,6 @@ public sealed class JobImportTests(OldStorages storages)
             await Task.Delay(5);
         }
 
-        move.InOld(old => Assert.Equal(ids, OldJobList.Independent(move.Old, old).Select(static job => job.Id)));
+        move.InOld(old => Assert.Equal(ids, OldJobList.Independent(move.Old, old, new()).Select(static job => job.Id)));
     }
 }
