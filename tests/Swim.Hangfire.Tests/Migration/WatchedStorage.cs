@@ -50,7 +50,9 @@ internal sealed class WatchedStorage(JobStorage inner, Action<WriteStep, string>
         return null;
     });
 
+#pragma warning disable CA1852 // DispatchProxy derives from this class at run time.
     public class Interceptor : DispatchProxy
+#pragma warning restore CA1852
     {
         private Func<MethodInfo, object?[], object?> _invoke = null!;
 
