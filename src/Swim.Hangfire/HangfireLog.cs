@@ -59,4 +59,8 @@ internal static partial class HangfireLog
 
     [LoggerMessage(2214, LogLevel.Debug, "The search for overlooked continuations failed, and will be retried")]
     public static partial void SweepFailed(ILogger log, Exception error);
+
+    [LoggerMessage(2215, LogLevel.Information,
+        "The import is waiting for a lock in Hangfire's storage, or for another node to store its copies")]
+    public static partial void ImportDelayed(ILogger log);
 }

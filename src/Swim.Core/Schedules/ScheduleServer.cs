@@ -22,7 +22,11 @@ internal sealed class ScheduleServer(
         var schedule = ScheduleState.Of(call, store, command.Id);
         if (command.Action == ScheduleAction.Trigger) return Trigger(asker, command, schedule!);
         var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None) { ReplacedTerms = replaced };
-        if (command.IsRead) return command.WithDocument && schedule is not null ? WithDocument(shown, schedule) : shown;
+        if (command.IsRead)
+        {
+            return command.WithDocument && schedule is not null ? (Reply?)WithDocument(shown, schedule) ?? OwnerRefusals.NotYet : shown;
+        }
+
         return store.Find(command.Id) is { Submission: not null } cells
             ? waits.Add(waits.For(asker, cells) with { Done = shown })
             : new Refused(RefusalReason.FailedPrecondition, "IMPOSSIBLE_STATE", "The schedule's data is damaged. Use another name.");
@@ -38,10 +42,11 @@ internal sealed class ScheduleServer(
         return new SchedulesListed([.. found.Take(list.Limit).Select(Listed)], found.Count > list.Limit, missing);
     }
 
-    private static Reply WithDocument(ScheduleShown shown, ScheduleState schedule) =>
+    // Returns null until the document and the input have reached this node.
+    private static ScheduleShown? WithDocument(ScheduleShown shown, ScheduleState schedule) =>
         schedule.Cells.BytesOf(schedule.Stored.Definition) is { } definition && schedule.Cells.BytesOf(schedule.Stored.Input) is { } input
             ? shown with { Definition = definition, Input = input }
-            : OwnerRefusals.NotYet;
+            : null;
 
     private static ListPlace PlaceOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
 

@@ -82,6 +82,8 @@ internal sealed class MigrationChore(
         _staying = report.Staying.IsEmpty ? null : $"{report.Staying.Count} jobs can't be imported from Hangfire. Warning 2203 says why.";
         // Lists shift while their jobs move, so only a pass that moves nothing proves that nothing is left.
         if (report.HasMoved) _logged = null;
+        var isDelayed = report.IsUnfinished && !report.HasMoved && !cancel.IsCancellationRequested;
+        if (isDelayed && IsNews(nameof(isDelayed))) HangfireLog.ImportDelayed(_log);
         if (report.HasMoved || report.IsUnfinished) return true;
         var left = (Failed: CountFailed(), Staying: report.Staying.Count);
         if (IsNews(left)) HangfireLog.ImportFinished(_log, left.Failed, left.Staying);
