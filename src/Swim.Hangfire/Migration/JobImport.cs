@@ -40,7 +40,7 @@ internal sealed class JobImport(SwimStorage storage)
         {
             report.Try(() =>
             {
-                if (old.GetStateData(id) is { Name: "Awaiting" } state) parents[id] = state.Data["ParentId"];
+                if (OldStorage.ReadState(old, id) is { Name: "Awaiting" } state) parents[id] = state.Data["ParentId"];
             });
         }
 
@@ -111,7 +111,7 @@ internal sealed class JobImport(SwimStorage storage)
     // Returns why the job stays, or null if it has moved, will move later, or no longer needs to.
     private string? Move(IStorageConnection old, string id, string? queue, ImportReport report)
     {
-        if (old.GetStateData(id) is not { } state || !IsWaiting(state)) return null;
+        if (OldStorage.ReadState(old, id) is not { } state || !IsWaiting(state)) return null;
         if (old.GetJobData(id) is not { } data) return null;
         var children = OldJobList.ChildrenToTrack(Old, old, id);
         report.AddChildren(children);

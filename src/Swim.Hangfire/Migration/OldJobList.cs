@@ -3,6 +3,7 @@ using Hangfire.Common;
 using Hangfire.States;
 using Hangfire.Storage;
 using Hangfire.Storage.Monitoring;
+using Newtonsoft.Json.Linq;
 using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Migration;
@@ -54,8 +55,11 @@ internal static class OldJobList
     public static List<string> ChildrenToTrack(JobStorage storage, IStorageConnection old, string parent)
     {
         if (!ListsAwaitingItself(storage)) return [];
-        var children = SerializationHelper.Deserialize<List<Child>>(old.GetJobParameter(parent, SwimConnection.ContinuationsParameter));
-        return [.. (children ?? []).Select(static child => child.JobId).OfType<string>().Where(IsAwaiting)];
+        if (old.GetJobParameter(parent, SwimConnection.ContinuationsParameter) is not { Length: > 0 } json) return [];
+        // Depending on the application's serializer settings, the list can name Hangfire's private types, or use another letter case.
+        var ids = ((JToken.Parse(json) as JContainer)?.Descendants() ?? []).OfType<JProperty>()
+            .Where(static property => property.Name.Equals("JobId", StringComparison.OrdinalIgnoreCase));
+        return [.. ids.Select(static id => (string?)id.Value).OfType<string>().Where(IsAwaiting)];
 
         bool IsAwaiting(string id) => OldStorage.StateIn(old, id)?.Name == AwaitingState.StateName;
     }
@@ -107,6 +111,4 @@ internal static class OldJobList
             }
         }
     }
-
-    private sealed record Child(string? JobId);
 }

@@ -35,13 +35,23 @@ internal sealed class OldStorage(MigrationPlan plan)
     {
         try
         {
-            return old.GetStateData(id);
+            return ReadState(old, id);
         }
         catch (Exception invalid) when (invalid is FormatException or OverflowException or ArgumentException)
         {
             // A storage with numeric IDs throws for any other ID.
             return null;
         }
+    }
+
+    /// <summary>Returns a job's state. Its keys ignore case, which the application's serializer settings can change.</summary>
+    public static StateData? ReadState(IStorageConnection old, string id)
+    {
+        var state = old.GetStateData(id);
+        if (state?.Data is not { } data) return state;
+        state.Data = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (key, value) in data) state.Data[key] = value;
+        return state;
     }
 
     /// <summary>Applies a state without running filters. The caller holds the job's lock.</summary>

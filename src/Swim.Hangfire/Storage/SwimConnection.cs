@@ -91,7 +91,7 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
     }
 
     public override StateData? GetStateData(string jobId) =>
-        FindLocal(jobId) is { } local ? local.State : Read(jobId, static job => job.State, old => old.GetStateData(jobId));
+        FindLocal(jobId) is { } local ? local.State : Read(jobId, static job => job.State, old => OldStorage.ReadState(old, jobId));
 
     public override string? GetJobParameter(string id, string name) => OwnJob(id) is { } own
         ? own.Get(name)
@@ -99,10 +99,15 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
 
     public override void SetJobParameter(string id, string name, string? value)
     {
+        if (name == ContinuationsParameter)
+        {
+            HasAddedContinuation = true;
+            return;
+        }
+
         // A parameter that isn't allowed would keep the job from loading after its method has run.
         storage.Allowed.CheckValues([value]);
-        if (name == ContinuationsParameter) HasAddedContinuation = true;
-        else if (OwnJob(id) is { } own) own.Set(name, value);
+        if (OwnJob(id) is { } own) own.Set(name, value);
         else Read(id, job => RequireUnchanged(job, name, value), old => SetInOld(old, id, name, value));
     }
 

@@ -136,7 +136,7 @@ internal sealed class Deployment : IAsyncDisposable
         await StopAsync();
         (Old as IDisposable)?.Dispose();
         Npgsql.NpgsqlConnection.ClearAllPools();
-        GlobalConfiguration.Configuration.SetDataCompatibilityLevel(CompatibilityLevel.Version_110);
+        GlobalConfiguration.Configuration.SetDataCompatibilityLevel(CompatibilityLevel.Version_110).UseSerializerSettings(null);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Constructor)]

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Hangfire.Common;
 using Hangfire.States;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
 using Swim.Hangfire.Migration;
 using Swim.Hangfire.Storage;
 using static Hangfire.JobContinuationOptions;
@@ -68,6 +70,26 @@ public sealed class JobImportTests(OldStorages storages)
 
         await move.New.WaitForStateAsync(id, "Failed");
         Assert.Equal([1, 2], Work.Runs.Select(static run => run.RetryCount));
+    }
+
+    [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    public async Task Jobs_move_when_the_application_serializes_everything_with_type_names_and_in_camel_case(string kind)
+    {
+        await using var move = new Deployment(storages, kind, CompatibilityLevel.Version_110);
+        GlobalConfiguration.Configuration.UseSerializerSettings(
+            new() { TypeNameHandling = TypeNameHandling.All, ContractResolver = new CamelCasePropertyNamesContractResolver() });
+        var parent = move.OldJobs.Schedule(() => Work.Run("parent", null), Day);
+        move.OldJobs.ContinueJobWith(parent, () => Work.Run("old child", null));
+        move.OldRecurring.AddOrUpdate("report", () => Work.Run("report", null), Cron.Never());
+        await move.StartAsync();
+        await move.UntilLoggedAsync(Deployment.Finished);
+
+        move.New.Jobs.ContinueJobWith(parent, () => Work.Run("new child", null));
+        move.New.Jobs.Requeue(parent);
+        move.New.Recurring.Trigger("report");
+
+        await move.AssertRanAsync(["parent", "old child", "new child", "report"]);
+        Assert.Empty(move.Logged(Deployment.RoundFailed));
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
