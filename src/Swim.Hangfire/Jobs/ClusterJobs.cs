@@ -77,7 +77,9 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
 
     // Any submitter can choose a key or a label, but only the application can use the adapter's handlers.
     private Workflow? GetRun(string workflowId) => cluster.Client.GetAsync(workflowId).BlockOrNull() is { } run
-        && run.Tasks is [.., { Id: JobDocument.TaskId } task] && Tools.QueueOf(task.Tool) is not null && cluster.IsTrusted(run) ? run : null;
+        && run.Tasks is [.., { Id: JobDocument.TaskId } task] && Tools.QueueOf(task.Tool) is not null && cluster.IsTrusted(run)
+        ? run
+        : null;
 
     private StoredJob? Read(Workflow run)
     {
