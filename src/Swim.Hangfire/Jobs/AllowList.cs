@@ -15,7 +15,7 @@ internal sealed class AllowList(HangfireJobsOptions options)
     [
         typeof(object), typeof(string), typeof(decimal), typeof(Guid), typeof(Uri), typeof(DateTime), typeof(DateTimeOffset),
         typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(Nullable<>), typeof(JToken), typeof(JObject), typeof(JArray),
-        typeof(JValue), typeof(global::Hangfire.ExceptionInfo),
+        typeof(JValue), typeof(Version), typeof(System.Numerics.BigInteger), typeof(global::Hangfire.ExceptionInfo),
     ];
 
     private readonly ConcurrentDictionary<(string, string, string?), bool> _allowedSignatures = new();
@@ -81,9 +81,15 @@ internal sealed class AllowList(HangfireJobsOptions options)
         _ => false,
     };
 
-    private static InvalidOperationException NotAllowed(Type type) => new(
-        $"Jobs aren't allowed to use {type}. In AddHangfireJobs, call Allow for its assembly ({type.Assembly.GetName().Name}) if that is "
-        + $"part of your application, or AllowType(typeof({type.Name})) if it is a library.");
+    private static InvalidOperationException NotAllowed(Type type)
+    {
+        var name = type.IsGenericType ? $"{type.Name.Split('`')[0]}<{new string(',', type.GetGenericArguments().Length - 1)}>" : type.Name;
+        var remedy = !type.IsVisible && type.IsAssignableTo(typeof(System.Collections.IEnumerable))
+            ? "It is a private type, such as a LINQ query. Pass a list or an array instead, for example by calling ToList."
+            : $"In AddHangfireJobs, call Allow for its assembly ({type.Assembly.GetName().Name}) if that is part of your application, "
+                + $"or AllowType(typeof({name})) if it is a library.";
+        return new($"Jobs aren't allowed to use {type}. {remedy}");
+    }
 
     private void CheckData(MethodCall call, IEnumerable<string?> parameters)
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -18,14 +19,19 @@ internal static class StoredJson
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        Converters = { new ExactStringConverter() },
     };
 
     /// <summary>Gets the arguments of a task that passes the payload in the input to its handler.</summary>
     public static JsonObject References => new() { [Argument] = JobArguments.ReferenceTo(InputMember) };
 
     /// <summary>Writes an input. Lists show <paramref name="call"/> in parentheses after the workflow's name.</summary>
-    public static byte[] InputOf<T>(T payload, string call, string? due = null) =>
-        JsonSerializer.SerializeToUtf8Bytes(new Input<T>(call, due, payload), Options);
+    public static byte[] InputOf<T>(T payload, string call, string? due = null)
+    {
+        // The node reads this as a plain string, so half of a surrogate pair is replaced.
+        var shown = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(call));
+        return JsonSerializer.SerializeToUtf8Bytes(new Input<T>(shown, due, payload), Options);
+    }
 
     public static T ReadInput<T>(string json) => Read<Input<T>>(json).Payload;
 

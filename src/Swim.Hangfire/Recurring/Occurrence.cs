@@ -13,7 +13,10 @@ internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause C
 {
     private const string ManualPrefix = "by-hand-", CreatedPrefix = "job-";
 
-    private static readonly TimeSpan MisfireThreshold = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan IgnorableAfter = TimeSpan.FromMinutes(1);
+
+    // Without this margin, a worker that is always one occurrence behind would skip them all.
+    private static readonly TimeSpan SupersededAfter = TimeSpan.FromSeconds(5);
 
     public static string RequestIdOf(string jobId) => CreatedPrefix + jobId;
 
@@ -34,14 +37,22 @@ internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause C
             : new(JobIds.Derive(run.Key), created, OccurrenceCause.SwimTrigger);
     }
 
-    /// <summary>Applies the misfire mode to an occurrence that a node started on time, but that had to wait for a worker.</summary>
-    public bool IsSkipped(RecurringEntry entry, DateTime now) =>
-        Cause == OccurrenceCause.Schedule && now - Time > MisfireThreshold && entry.Payload.Misfire switch
+    /// <summary>Decides whether an occurrence that had to wait, for a worker or for a retry, is no longer wanted.</summary>
+    /// <param name="original">The recurring job when the occurrence was due.</param>
+    /// <param name="current">The recurring job now.</param>
+    /// <param name="now">The current time, in UTC.</param>
+    public bool IsSkipped(RecurringPayload original, RecurringEntry current, DateTime now)
+    {
+        if (Cause != OccurrenceCause.Schedule) return false;
+        if (original.SavedCron != current.Payload.SavedCron || original.TimeZoneId != current.Payload.TimeZoneId) return true;
+        var isSuperseded = current.LastJobId is { } latest && latest != JobId && current.LastExecution > Time;
+        return current.Payload.Misfire switch
         {
-            MisfireHandlingMode.Ignorable => true,
-            MisfireHandlingMode.Relaxed => entry.LastJobId is { } latest && latest != JobId && entry.LastExecution > Time,
+            MisfireHandlingMode.Ignorable => now - Time > IgnorableAfter || (isSuperseded && now - Time > SupersededAfter),
+            MisfireHandlingMode.Relaxed => isSuperseded && now - Time > SupersededAfter,
             _ => false,
         };
+    }
 }
 
 internal enum OccurrenceCause

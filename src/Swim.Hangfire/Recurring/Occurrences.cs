@@ -26,7 +26,10 @@ internal sealed class Occurrences(SwimStorage storage, StorageSwitch startup, Mi
         using var connection = new SwimConnection(storage);
         // Occurrences pile up while no process serves a queue, and the recurring job may have been changed or removed meanwhile.
         if (storage.Recurring.Store.Find(recurring.Id) is { } current)
-            return occurrence.IsSkipped(current, DateTime.UtcNow) ? null : CreateJob(storage, connection, current.Payload, occurrence);
+        {
+            var isSkipped = occurrence.IsSkipped(recurring, current, DateTime.UtcNow);
+            return isSkipped ? null : CreateJob(storage, connection, current.Payload, occurrence);
+        }
 
         // A recurring job that has moved back to Hangfire still exists.
         return plan.LeavesHangfireInCharge ? CreateJob(storage, connection, recurring, occurrence) : null;

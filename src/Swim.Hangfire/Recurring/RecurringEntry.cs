@@ -13,6 +13,9 @@ internal sealed record RecurringPayload(string Id, MethodCall Call, string TimeZ
 {
     public DateTime CreatedAt { get; init; }
 
+    /// <summary>The cron expression with which this input was saved. A run uses it to notice that its schedule has changed.</summary>
+    public string? SavedCron { get; init; }
+
     /// <summary>When an imported recurring job last ran on Hangfire.</summary>
     public DateTime? LastExecution { get; init; }
 

@@ -49,7 +49,7 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed)
         {
             var old = StoredJson.ReadInput<RecurringPayload>(schedule.InputJson);
             payload = payload with { CreatedAt = old.CreatedAt, LastExecution = old.LastExecution, LastJobId = old.LastJobId };
-            if (payload == old && CronOf(schedule) == entry.Cron) return;
+            if (payload with { SavedCron = old.SavedCron } == old && CronOf(schedule) == entry.Cron) return;
         }
 
         Replace(entry with { Payload = payload });
@@ -109,7 +109,7 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed)
 
     private CreateScheduleRequest RequestOf(RecurringEntry entry)
     {
-        var (payload, client) = (entry.Payload, cluster.Client);
+        var (payload, client) = (entry.Payload with { SavedCron = entry.Cron }, cluster.Client);
         var job = allowed.Load(payload.Call);
         var task = JobRequests.TaskOf(Tools.Occurrence, JobDocument.UsualAttempts);
         var request = new CreateScheduleRequest

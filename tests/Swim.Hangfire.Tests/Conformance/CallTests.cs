@@ -28,6 +28,23 @@ public abstract class CallTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    public async Task A_string_that_was_cut_inside_an_emoji_round_trips()
+    {
+        var text = "🏊 and 🏊"[..^1];
+        var id = await RunAsync(() => Work.Echo(Tag, text));
+        Assert.Equal(text, Probe.Value);
+        Assert.Equal(text, ResultOf<string>(id));
+    }
+
+    [Fact]
+    public async Task A_version_round_trips()
+    {
+        var version = new Version(1, 2, 3);
+        await RunAsync(() => Work.Echo(Tag, version));
+        Assert.Equal(version, Probe.Value);
+    }
+
+    [Fact]
     public async Task A_null_argument_stays_null()
     {
         Probe.Value = "unset";

@@ -119,6 +119,18 @@ public sealed class AllowListTests : IDisposable
     }
 
     [Fact]
+    public async Task The_remedy_for_a_LINQ_query_is_a_list()
+    {
+        await using var host = await TestHost.NodeAsync();
+        var query = Enumerable.Range(0, 3).Select(static number => number * 2);
+        GlobalConfiguration.Configuration.UseSerializerSettings(new() { TypeNameHandling = TypeNameHandling.All });
+
+        var error = Assert.Throws<BackgroundJobClientException>(() => host.Jobs.Enqueue<Targets<int>>(jobs => jobs.Take(query)));
+
+        Assert.Contains("ToList", error.InnerException!.Message);
+    }
+
+    [Fact]
     public async Task A_result_that_is_not_allowed_fails_the_continuation_before_it_runs()
     {
         await using var host = await TestHost.NodeAsync();
