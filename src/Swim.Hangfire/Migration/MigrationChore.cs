@@ -7,7 +7,7 @@ namespace Swim.Hangfire.Migration;
 
 /// <summary>Saves the recurring jobs from before startup, and then runs the import or the way back, with their log and health.</summary>
 internal sealed class MigrationChore(
-    SwimStorage storage, MigrationPlan plan, StorageSwitch startup, JobImport jobs, RecurringImport recurring, WayBack wayBack,
+    SwimStorage storage, MigrationPlan plan, StartupGate startup, JobImport jobs, RecurringImport recurring, WayBack wayBack,
     ILoggerFactory loggers) : Chore
 {
     private const int LoggedJobsMax = 100;

@@ -11,7 +11,7 @@ using Swim.Hangfire.Storage;
 namespace Swim.Hangfire.Recurring;
 
 /// <summary>Creates the job of an occurrence through Hangfire, so that the application's client and state filters run.</summary>
-internal sealed class Occurrences(SwimStorage storage, StorageSwitch startup, MigrationPlan plan)
+internal sealed class Occurrences(SwimStorage storage, StartupGate startup, MigrationPlan plan)
 {
     /// <summary>Returns the ID of the job, or null if there is none.</summary>
     public string? Run(JsonElement arguments, TaskContext task)

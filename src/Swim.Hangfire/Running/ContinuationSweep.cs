@@ -10,7 +10,7 @@ namespace Swim.Hangfire.Running;
 /// Looks for continuations that have no link left. A backup can contain a continuation without its link, or a finished link without its
 /// signal, and a continuation that is retried through Swim's API starts waiting again.
 /// </summary>
-internal sealed class ContinuationSweep(SwimStorage storage, StorageSwitch startup, ILoggerFactory loggers) : Chore
+internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup, ILoggerFactory loggers) : Chore
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
 

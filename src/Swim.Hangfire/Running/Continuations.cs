@@ -13,7 +13,7 @@ namespace Swim.Hangfire.Running;
 /// Runs links. A continuation is stored under its own key and waits for a signal, so it can be found and deleted like any job. Its link is
 /// a Swim continuation of the parent, and sends that signal or deletes the job. A link is idempotent.
 /// </summary>
-internal sealed class Continuations(SwimStorage storage, StorageSwitch startup, ILoggerFactory loggers)
+internal sealed class Continuations(SwimStorage storage, StartupGate startup, ILoggerFactory loggers)
 {
     /// <summary>The reason that Hangfire gives when it deletes a continuation.</summary>
     public const string ConditionNotMet = "Continuation condition was not met";

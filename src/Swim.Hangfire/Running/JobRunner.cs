@@ -8,7 +8,7 @@ using Swim.Hangfire.Storage;
 namespace Swim.Hangfire.Running;
 
 /// <summary>Admits an attempt: it waits for the application's startup and a worker, and checks where the job came from.</summary>
-internal sealed class JobRunner(SwimStorage storage, Workers workers, StorageSwitch startup, ILoggerFactory loggers)
+internal sealed class JobRunner(SwimStorage storage, Workers workers, StartupGate startup, ILoggerFactory loggers)
 {
     private static readonly TimeSpan OutageDelay = TimeSpan.FromSeconds(5);
 
@@ -21,6 +21,12 @@ internal sealed class JobRunner(SwimStorage storage, Workers workers, StorageSwi
         try
         {
             var run = storage.Cluster.Verify(task);
+            if (startup.Holds(run.CreatedUnixMs))
+            {
+                startup.WaitUntilBacklogIsReleased(task.CancellationToken);
+                run = storage.Cluster.Verify(task);
+            }
+
             var job = StoredJson.ReadArguments<JobPayload>(arguments);
             if (run.Key != JobIds.KeyOf(job.Id)) throw SecureClient.Foreign();
             // The cancellation of a job that has just been deleted may not have reached this process yet.

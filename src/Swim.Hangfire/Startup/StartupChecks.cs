@@ -25,10 +25,15 @@ internal sealed class StartupChecks(IServiceCollection registrations)
             throw new UnsupportedException($"{extension}, which keeps its own data in Hangfire's storage", "Remove it from AddHangfire.");
     }
 
-    public void Run(IServiceProvider services, bool isHangfireInCharge)
+    public void CheckOrder()
     {
         if (registrations.Count(static service => service.ServiceType == typeof(IGlobalConfiguration)) > 1)
             throw new InvalidOperationException("Call AddHangfire before AddHangfireJobs, so that Swim can replace its storage.");
+    }
+
+    public void Run(IServiceProvider services, bool isHangfireInCharge)
+    {
+        CheckOrder();
         if (isHangfireInCharge) return;
         if (registrations.Any(IsServer)) throw SwimStorage.NoServers();
         if (services.GetServices<IBackgroundProcess>().FirstOrDefault() is { } process)

@@ -11,10 +11,10 @@ namespace Swim.Hangfire.Startup;
 
 /// <summary>Makes Swim the current storage once the application has configured Hangfire, and keeps the storage that it replaces.</summary>
 internal sealed class StorageSwitch(
-    SwimStorage storage, MigrationPlan plan, StartupChecks checks, IServiceProvider services, ILoggerFactory loggers,
+    SwimStorage storage, MigrationPlan plan, StartupChecks checks, StartupGate gate, IServiceProvider services, ILoggerFactory loggers,
     IHostApplicationLifetime? lifetime = null) : IHostedLifecycleService
 {
-    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static readonly TimeSpan CallbacksTimeout = TimeSpan.FromSeconds(30);
 
     public static void AddTo(IServiceCollection services)
     {
@@ -30,23 +30,23 @@ internal sealed class StorageSwitch(
         });
         services.AddSingleton(static provider =>
         {
+            provider.GetRequiredService<StartupChecks>().CheckOrder();
             provider.GetRequiredService<IGlobalConfiguration>();
             return provider.GetRequiredService<StorageSwitch>().InCharge;
         });
-        services.AddSingleton(new StartupChecks(services)).AddSingleton<StorageSwitch>();
+        services.AddSingleton(new StartupChecks(services)).AddSingleton<StartupGate>().AddSingleton<StorageSwitch>();
         services.AddHostedService(static provider => provider.GetRequiredService<StorageSwitch>());
     }
 
     private JobStorage InCharge => plan.LeavesHangfireInCharge ? storage.Old.Storage ?? throw NoOldStorage() : storage;
-
-    /// <summary>Blocks until the application has started, because its jobs may depend on any of its startup code.</summary>
-    public void WaitUntilStarted(CancellationToken cancel) => _started.Task.Wait(cancel);
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         services.GetRequiredService<IGlobalConfiguration>();
         Install(null);
         checks.Run(services, plan.LeavesHangfireInCharge);
+        // Callbacks run in reverse order, so this one follows those that hosted services register when they start.
+        lifetime?.ApplicationStarted.Register(OnStarted);
         return Task.CompletedTask;
     }
 
@@ -71,8 +71,9 @@ internal sealed class StorageSwitch(
         if (plan.Direction == MigrationDirection.None && storage.Old.Storage is { } ignored)
             HangfireLog.StorageIgnored(loggers.CreateLogger(HangfireLog.Category), ignored.GetType().Name);
         if (!plan.LeavesHangfireInCharge) StartupChecks.CheckFilters();
+        // One of the application's callbacks may never return, or may be waiting for a job.
         if (lifetime is null) OnStarted();
-        else lifetime.ApplicationStarted.Register(OnStarted);
+        else lifetime.ApplicationStarted.Register(OpenAfterTimeout);
         return Task.CompletedTask;
     }
 
@@ -112,10 +113,14 @@ internal sealed class StorageSwitch(
         if (!plan.LeavesHangfireInCharge) JobStorage.Current = storage;
     }
 
+    private void OpenAfterTimeout() =>
+        Task.Delay(CallbacksTimeout, lifetime!.ApplicationStopping)
+            .ContinueWith(_ => gate.Open(), default, TaskContinuationOptions.NotOnCanceled, TaskScheduler.Default);
+
     private void OnStarted()
     {
         storage.Recurring.OnStarted();
-        _started.TrySetResult();
+        gate.Open();
         services.GetRequiredService<MigrationChore>().Wake();
     }
 }

@@ -201,6 +201,7 @@ internal sealed class SwimMonitor(SwimStorage storage) : JobStorageMonitor
         "Failed" => storage.Jobs.List(queue, WorkflowState.Failed, WorkflowState.Partial),
         "Deleted" => storage.Jobs.List(queue, WorkflowState.Cancelled, WorkflowState.Cancelling),
         _ => storage.Jobs.List(queue, WorkflowState.Running).Where(row => StateOf(row) == state)
+            .Where(row => state != ProcessingState.StateName || !storage.Startup.Holds(row.CreatedUnixMs))
             .Reverse().OrderBy(static row => row.DueUnixMs),
     };
 

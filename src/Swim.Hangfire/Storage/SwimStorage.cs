@@ -4,13 +4,14 @@ using Hangfire.Storage;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Migration;
 using Swim.Hangfire.Recurring;
+using Swim.Hangfire.Startup;
 
 namespace Swim.Hangfire.Storage;
 
 /// <summary>The storage that Hangfire's client, filters and monitoring API use. Design: docs/internals/hangfire.md.</summary>
 internal sealed class SwimStorage(
     SecureClient cluster, ClusterJobs jobs, JobChanges changes, RecurringSchedules recurring, AllowList allowed, JobPipeline pipeline,
-    TransactionOutbox outbox, OldStorage old) : JobStorage
+    TransactionOutbox outbox, OldStorage old, StartupGate startup) : JobStorage
 {
     private static readonly string[] Features =
         [JobStorageFeatures.JobQueueProperty, JobStorageFeatures.Monitoring.AwaitingJobs, JobStorageFeatures.Monitoring.DeletedStateGraphs];
@@ -32,6 +33,8 @@ internal sealed class SwimStorage(
     public TransactionOutbox Outbox => outbox;
 
     public OldStorage Old => old;
+
+    public StartupGate Startup => startup;
 
     /// <summary>The job that the calling code belongs to, so that it can reach its parameters through any connection.</summary>
     public AsyncLocal<LocalJob?> RunningJob { get; } = new();

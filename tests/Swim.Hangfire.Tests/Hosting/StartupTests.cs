@@ -52,6 +52,12 @@ public sealed class StartupTests
         AssertNoStartAsync("Call AddHangfire before", static swim => swim.Services.AddHangfire(static _ => { }));
 
     [Fact]
+    public Task Configuring_hangfire_last_is_explained_in_a_dry_run_too() => AssertNoStartAsync(
+        "Call AddHangfire before",
+        static swim => swim.ImportFromHangfire(static import => import.DryRun = true).Services
+            .AddHangfireServer().AddHangfire(static config => config.UseInMemoryStorage()));
+
+    [Fact]
     public Task An_import_without_a_storage_stops_the_start() =>
         AssertNoStartAsync("need Hangfire's storage", static swim => swim.ImportFromHangfire());
 
@@ -95,6 +101,20 @@ public sealed class StartupTests
 
         await Wait.UntilAsync(() => host.Monitor.SucceededListCount() == 1);
         Assert.Equal("true", host.Monitor.SucceededJobs(0, 1)[0].Value.Result);
+    }
+
+    [Fact]
+    public async Task An_application_that_deletes_processing_jobs_at_startup_keeps_its_queued_jobs()
+    {
+        await using var previous = await TestHost.Build(static services =>
+            services.AddHangfire(static _ => { }).AddSwimNode().AddHangfireJobs(static o => o.Allow<TestHost>())).StartAsync();
+        var queued = previous.Jobs.Enqueue(() => HasStarted());
+        await previous.Web.StopAsync();
+
+        await using var next = await TestHost.NodeAsync(
+            static swim => swim.Services.AddHostedService<OrphanCleanup>(), settings: $"Swim:Node:Data={previous.DataDirectory}");
+
+        await next.WaitForStateAsync(queued, "Succeeded");
     }
 
     [Fact]
@@ -145,6 +165,24 @@ public sealed class StartupTests
     }
 
     // It stays in its startup until the job has been assigned to a worker.
+    private sealed class OrphanCleanup(IHostApplicationLifetime lifetime, SwimClient swim, JobStorage storage) : IHostedService
+    {
+        public async Task StartAsync(CancellationToken cancellationToken)
+        {
+            for (var tries = 0; ; tries++)
+            {
+                if ((await swim.ListAsync(new(), cancellationToken)).Workflows is [{ Activity: V1.WorkflowActivity.Running }]) break;
+                Assert.True(tries < 3_000, "The worker didn't take the job.");
+                await Task.Delay(20, cancellationToken);
+            }
+
+            lifetime.ApplicationStarted.Register(
+                () => storage.GetMonitoringApi().ProcessingJobs(0, int.MaxValue).ForEach(static job => BackgroundJob.Delete(job.Key)));
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
     private sealed class SlowStartup(IBackgroundJobClient jobs, JobStorage storage) : IHostedService
     {
         public async Task StartAsync(CancellationToken cancellationToken)
