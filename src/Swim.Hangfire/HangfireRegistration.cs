@@ -59,9 +59,11 @@ public static class HangfireRegistration
     /// <exception cref="InvalidOperationException"><c>AddHangfireJobs</c> wasn't called, or <c>ReturnToHangfire</c> was.</exception>
     public static SwimBuilder ImportFromHangfire(this SwimBuilder swim) => swim.ImportFromHangfire(static _ => { });
 
-    /// <inheritdoc cref="ImportFromHangfire(SwimBuilder)"/>
+    /// <summary>Moves the waiting and recurring jobs from Hangfire's storage to Swim, with options such as a dry run.</summary>
     /// <param name="swim">The builder that <c>AddHangfireJobs</c> returned.</param>
     /// <param name="configure">A callback that sets the options.</param>
+    /// <returns>The same builder, so that you can chain calls.</returns>
+    /// <exception cref="InvalidOperationException"><c>AddHangfireJobs</c> wasn't called, or <c>ReturnToHangfire</c> was.</exception>
     public static SwimBuilder ImportFromHangfire(this SwimBuilder swim, Action<HangfireImportOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(swim);
