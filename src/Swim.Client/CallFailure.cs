@@ -82,6 +82,7 @@ internal static class CallFailure
         return new SwimException(status, error.Code, error.Message, error.Retryable, after, inner)
         {
             Holder = error.HasHolder ? error.Holder : null,
+            Successor = error.HasSuccessor ? error.Successor : null,
             OfferedCallId = error.HasCallId ? error.CallId : null,
         };
     }

@@ -1,3 +1,4 @@
+using Swim.Client.Signals;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -5,10 +6,13 @@ namespace Swim.Client;
 /// <content>Contains the methods that manage and inspect existing workflows.</content>
 public sealed partial class SwimClient
 {
+    internal SignalSender Signals => field ??= new(_caller, _options, Surroundings.NewKey);
+
     /// <summary>Sends a signal to a workflow. The signal is kept until the workflow waits for it.</summary>
     /// <remarks>
     /// If <c>EventId</c> is empty, the client generates one so that its automatic retries don't send duplicates. Set <c>EventId</c> if your
-    /// own code might repeat the call. See docs/guide/signals.md.
+    /// own code might repeat the call. If a workflow method has continued as a new run, that run gets the signal. See
+    /// docs/guide/signals.md.
     /// </remarks>
     /// <param name="request">The workflow ID, the signal name and an optional JSON payload of up to 32 KiB.</param>
     /// <param name="cancel">A token to cancel the call.</param>
@@ -19,9 +23,7 @@ public sealed partial class SwimClient
     public Task<SignalWorkflowResponse> SignalAsync(SignalWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.EventId.Length == 0) request = new SignalWorkflowRequest(request) { EventId = Surroundings.NewKey() };
-        return _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).SignalWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return Signals.SendAsync(request, cancel);
     }
 
     /// <summary>Discards a signal that a workflow method hasn't received. If the signal was blocking the run, the run continues.</summary>

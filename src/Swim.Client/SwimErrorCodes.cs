@@ -69,6 +69,12 @@ public static class SwimErrorCodes
     /// <summary>The handler's serialized result exceeds the size limit. The attempt isn't retried.</summary>
     public const string ResultTooLarge = "RESULT_TOO_LARGE";
 
+    /// <summary>The workflow has finished, so it didn't receive the signal or request.</summary>
+    public const string WorkflowEnded = "WORKFLOW_ENDED";
+
+    /// <summary>A workflow method received or discarded a request, and won't reply. The request may have taken effect.</summary>
+    public const string NoReply = "NO_REPLY";
+
     /// <summary>Middleware returned without calling <c>next</c>, so the handler didn't run.</summary>
     public const string HandlerNotCalled = "HANDLER_NOT_CALLED";
 

@@ -56,6 +56,9 @@ public sealed class SwimException : Exception
     /// <summary>With <c>CALL_OUT_OF_ORDER</c>, the call ID with which to repeat the request.</summary>
     internal string? OfferedCallId { get; init; }
 
+    /// <summary>Gets the run at which to repeat the call, if a workflow method has continued as a new run.</summary>
+    internal string? Successor { get; init; }
+
     /// <summary>True where the connection of some try broke during the call.</summary>
     internal bool MayHaveArrived { get; set; }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Swim.Client.Flows.Compiling;
+using Swim.Client.Signals;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -24,6 +25,8 @@ public sealed class WorkflowHandle
     internal WorkflowHandle(SwimClient client, string id, string @namespace) => (_client, Id, Namespace) = (client, id, @namespace);
 
     internal SwimClient Client => _client;
+
+    internal SignalTarget Signals => field ??= new(_client, Namespace, _ => System.Threading.Tasks.Task.FromResult(Id));
 
     /// <summary>
     /// Gets the workflow ID, which has 32 hexadecimal digits. Any client can find the workflow by this ID and <see cref="Namespace"/>.
@@ -135,7 +138,8 @@ public sealed class WorkflowHandle
     /// <summary>Requests cancellation of the workflow.</summary>
     /// <remarks>
     /// This method returns when the request is stored, and doesn't wait for the workflow to stop. Running handlers are notified through
-    /// their <see cref="CancellationToken"/>, and may still complete their work. Cancelling a finished workflow has no effect.
+    /// their <see cref="CancellationToken"/>, and may still complete their work. Cancelling a finished workflow has no effect,
+    /// unless it has continued as a new run. The newest run is then cancelled.
     /// </remarks>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>The workflow's state after the request was stored.</returns>
@@ -176,7 +180,8 @@ public sealed class WorkflowHandle
 
     /// <summary>Sends a signal to the workflow. The signal is kept until the workflow waits for it.</summary>
     /// <remarks>
-    /// Each call sends a new signal. To make the call idempotent, use <see cref="SwimClient.SignalAsync"/> with an <c>EventId</c>.
+    /// Each call sends a new signal. To make the call idempotent, use <see cref="SwimClient.SignalAsync"/> with an <c>EventId</c>. If a
+    /// workflow method has continued as a new run, that run gets the signal.
     /// </remarks>
     /// <param name="name">The signal name. In YAML, this is the event in a task's <c>wait_for</c>.</param>
     /// <param name="payloadJson">
@@ -188,7 +193,7 @@ public sealed class WorkflowHandle
     /// The workflow doesn't exist or has finished, none of its tasks can wait for this signal, or the cluster is unavailable.
     /// </exception>
     public Task<SignalWorkflowResponse> SignalAsync(string name, string payloadJson = "", CancellationToken cancel = default) =>
-        _client.SignalAsync(new() { Namespace = Namespace, WorkflowId = Id, Name = name, PayloadJson = payloadJson }, cancel);
+        Signals.SendAsync(name, payloadJson, eventId: null, waitsForReply: false, cancel);
 
     /// <summary>Returns the workflow ID.</summary>
     /// <returns>The value of <see cref="Id"/>.</returns>

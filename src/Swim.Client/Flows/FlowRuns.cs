@@ -104,9 +104,11 @@ public static class FlowRuns
     {
         ArgumentNullException.ThrowIfNull(workflow);
         ArgumentNullException.ThrowIfNull(@event);
-        var json = workflow.Client.Json.With((options ?? FlowOptions.Default).For(workflow.Client.Json).Json);
-        return workflow.SignalAsync(@event.Name, WithPlainVerdict(json.Write(payload, typeof(T))), cancel);
+        return workflow.SignalAsync(@event.Name, PayloadOf(workflow.Client, payload, options), cancel);
     }
+
+    internal static string PayloadOf<T>(SwimClient client, T payload, FlowOptions? options = null) =>
+        WithPlainVerdict(client.Json.With((options ?? FlowOptions.Default).For(client.Json).Json).Write(payload, typeof(T)));
 
     internal static Submission Write<TIn, TOut>(
         Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json, HandlerLookup handlers, ValueJson? constants = null)

@@ -54,6 +54,13 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
     public bool KnowsWhetherEnded(WorkflowCells run) =>
         agreement.Proposer.FindOpen(run) is { } lead && (lead.TailSerial is null || lead.Tail!.Id != lead.FinalEntryId);
 
+    /// <summary>Appends an empty entry unless an entry is already pending. A run keeps its key once any entry is firm.</summary>
+    public void ClaimKey(WorkflowCells run)
+    {
+        if (agreement.Proposer.FindOpen(run) is { TailSerial: null } lead)
+            agreement.Proposer.Append(lead, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
+    }
+
     /// <summary>Records a discarded signal in the journal. Returns false unless the term is open and its entries are firm.</summary>
     public bool TryDiscard(WorkflowCells run, string name, string id)
     {
@@ -67,7 +74,5 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
         return true;
     }
 
-    private static byte[] PayloadOf(Cell cell) => cell.Key.Kind == CellKind.Event
-        ? (CellPayloads.Read(cell, EventValue.Read) with { AtUnixMs = EventValue.TimeOf(cell) }).Encode()
-        : cell.PayloadBytes;
+    private static byte[] PayloadOf(Cell cell) => cell.Key.Kind == CellKind.Event ? EventValue.CopyOf(cell) : cell.PayloadBytes;
 }

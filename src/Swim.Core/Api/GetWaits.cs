@@ -5,6 +5,7 @@ using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Activities;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
@@ -117,7 +118,8 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
     {
         if (reply is not Shown shown) return reply;
         var brief = RunBriefs.Of(cells, TreeActivity.Of(cells, call.Now.WallMs).Due, withInput: true);
-        if (cells.Definition!.Kind == WorkflowKind.Method) brief = (brief ?? new(RunActivity.None, 0, "", "")) with { IsMethod = true };
+        if (cells.Definition!.Kind == WorkflowKind.Method)
+            brief = (brief ?? new(RunActivity.None, 0, "", "")) with { IsMethod = true, Chain = cells.ChainView };
         return brief is null ? shown : shown with { View = shown.View with { Brief = brief } };
     }
 

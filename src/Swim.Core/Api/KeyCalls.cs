@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
@@ -116,16 +115,7 @@ internal sealed class KeyCalls(
     private CallId? ChainStartOf(SubmitCommand submit)
     {
         if (submit.EnqueuedBy is not { } id || store.Find(id)?.Root is not { Submission: { } submission } origin) return null;
-        if (origin.KeyPlace != submit.KeyPlace || submission.Namespace != submit.Namespace) return null;
-
-        // Once a retried job is stopped, its latest phase has the time of the stop instead of that of the retry.
-        if (origin is { Generation: > 0, Phase: not WorkflowPhase.Active }) return CallId.Max(origin.LatestRequest, CallAt(origin.Created));
-        var start = CallId.Max(origin.LatestRequest, CallAt(origin.AskedWithoutCall));
-
-        // A timestamp is coarser than a call ID. A cancellation that has spared the job must spare its next round too.
-        return MarkOf(origin.KeyPlace) is { } mark && !origin.IsCancelledBy(mark) ? CallId.Max(start, mark.Call) : start;
-
-        static CallId CallAt(HlcTimestamp stamp) => new(KeyedJobs.UnixUsOf(stamp), 0);
+        return origin.KeyPlace == submit.KeyPlace && submission.Namespace == submit.Namespace ? origin.InheritedRequest : null;
     }
 
     // A replacement inherits the deadline of the job that it supersedes, until one of them starts.

@@ -4,6 +4,8 @@ using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Workflows;
 
@@ -27,8 +29,13 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
         SubmitCommand { Terms.IsReusable: true } submit => PlacesForCall(submit),
         CancelKeyCommand cancel => PlacesOfRecords(cancel.Namespace, cancel.Place),
         RetryCommand retry when store.Find(retry.Id)?.Root is { } root => PlacesOfRecords(retry.Namespace, root.KeyPlace),
+        DeleteCommand delete when store.Find(delete.Id) is { IsSuccessor: false, NewestRun: { } newest } => [newest.Id.Place],
         _ => [],
     };
+
+    /// <summary>True if the key's lookup needs no history file. An entity's first run would otherwise be read for every call.</summary>
+    public bool HasOpenSuccessor(FindCommand find) => BucketOf(find.Place) is { Keys: { } open } bucket
+        && open.Of(find.Place).Exists(id => bucket.Find(id) is { IsSuccessor: true, IsOpen: true });
 
     /// <summary>Returns the recorded call, or null if there is none in memory.</summary>
     public CancelMark? Read(KeyRecord record) =>

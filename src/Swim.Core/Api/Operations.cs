@@ -147,6 +147,10 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory 
         if (cells.Run!.Effects?.Debts.Failed > 0)
             return Refuse(RollbackView.FailedCode, "An undo of this workflow has failed. Use 'swim retry' or 'swim waive' first.");
         if (cells.IsHaltedByFork) return Refuse(Forks.Code, Forks.BlockOf(cells).Message);
+        if (cells is { NextRun: null, Run.Outcome: WorkflowState.Succeeded, Method: { LacksEnd: true } or { Journal.Successor: not null } })
+            return OwnerRefusals.NotYet;
+        if (cells.OutlivingRun is { } newest)
+            return Refuse("WORKFLOW_CONTINUED", $"This run holds the key of its chain. First delete the chain's newest run, {newest}.");
         // Children that nothing follows are left to the collector.
         foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
             writes.Write(

@@ -1,4 +1,6 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Replication;
 
 namespace Swim.Core.Api;
 
@@ -13,4 +15,11 @@ internal static class OwnerRefusals
 
     public static readonly Refused NotYet =
         new(RefusalReason.Unavailable, "NOT_YET_HERE", "This node is still copying the workflow's data. Try again.");
+
+    /// <summary>Returns why this node can't change a workflow that it holds, or null.</summary>
+    public static Refused? WhyNotChange(ReplicaCall call, WorkflowCells cells)
+    {
+        if (!call.Placement.Acts(cells.Bucket)) return NotOwner;
+        return cells.Root is null ? NotYet : null;
+    }
 }

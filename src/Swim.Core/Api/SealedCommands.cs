@@ -44,10 +44,10 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads, KeyHisto
             : Wait(asker, command, serve, readsLeft - 1);
     }
 
-    private static ulong? PlaceOf(BucketCommand command) => command switch
+    private ulong? PlaceOf(BucketCommand command) => command switch
     {
         WorkflowCommand one => one.Id.Place,
-        FindCommand find => find.Place,
+        FindCommand find when !keys.HasOpenSuccessor(find) => find.Place,
         _ => null,
     };
 

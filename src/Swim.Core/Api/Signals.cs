@@ -14,7 +14,7 @@ namespace Swim.Core.Api;
 /// <summary>Stores events.</summary>
 internal static class Signals
 {
-    private static readonly Refused MethodEnded = new(
+    public static readonly Refused MethodEnded = new(
         RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", "The workflow method has finished without receiving this signal.");
 
     public static bool IsKnown(WorkflowCells root, EventValue sent)
@@ -32,16 +32,6 @@ internal static class Signals
         if (writes.TimeOf(stamp) is var atMs && atMs != stamp.PhysicalMs) sent = sent with { AtUnixMs = atMs };
         writes.Write(stamp, new CellKey(root.Id, CellKind.Event, sent.KeyAt(stamp)), sent.Encode());
         return null;
-    }
-
-    /// <summary>Rejects an event that a finished method has not received, even if the event is stored.</summary>
-    public static Refused? WhyTooLate(WorkflowCells mailbox, EventValue sent)
-    {
-        if (mailbox.Method is not { } method || !method.HasFinished || method.Journal.Inbox.HasReceived(sent.Name, sent.Id)) return null;
-
-        // The final status may reach an owner before the decision in which the event was received.
-        var isIncomplete = method.Journal is { End: null } and ({ IsBehind: true } or { Decisions.Count: > 0 }) && !mailbox.Root!.HasFork;
-        return isIncomplete ? OwnerRefusals.NotYet : MethodEnded;
     }
 
     public static Refused? WhyNotDiscard(WorkflowCells run, DiscardSignalCommand command)

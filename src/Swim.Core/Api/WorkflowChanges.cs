@@ -12,7 +12,7 @@ namespace Swim.Core.Api;
 /// <summary>Serves the commands that change a workflow which is there. A null reply follows once the change is durable.</summary>
 internal sealed class WorkflowChanges(
     ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans, Duties duties, FirmChanges firm,
-    KeyHistory keys)
+    KeyHistory keys, Redirects redirects)
 {
     public Reply? Cancel(Origin asker, CancelCommand cancel)
     {
@@ -21,29 +21,18 @@ internal sealed class WorkflowChanges(
             return new Refused(RefusalReason.FailedPrecondition, "IS_CHILD", $"An undo is ended only by 'swim waive {cells.RootId} TASK'.");
         var run = FirmChanges.RunOf(cells);
         if (firm.WhyNot(run) is { } refusal) return refusal;
-        if (cells.IsOpen && cells.Phase < WorkflowPhase.Cancelling)
+        return redirects.RedirectOrServe(asker, cells, () =>
         {
-            writes.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
-            writes.WriteStop(cells, StopCause.Cancelled);
-            if (run is null) plans.PlanNow(cancel.Id);
-        }
+            if (cells.IsOpen && cells.Phase < WorkflowPhase.Cancelling)
+            {
+                writes.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
+                writes.WriteStop(cells, StopCause.Cancelled);
+                if (run is null) plans.PlanNow(cancel.Id);
+            }
 
-        return firm.Await(asker, run, () => new CancelAccepted(cells.Run!.Outcome));
-    }
-
-    public Reply? Signal(Origin asker, SignalCommand signal)
-    {
-        if (finder.Find(signal) is not { } cells) return finder.WhyUnknown(signal);
-        var run = FirmChanges.RunOf(cells);
-        if ((WhyNotChange(cells) ?? firm.WhyNot(run)) is { } refusal) return refusal;
-        if (run is not null && !firm.KnowsWhetherEnded(run)) return firm.Confirm(asker, run, () => Signal(asker, signal));
-        var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
-        if (Signals.WhyTooLate(cells.Mailbox!, sent) is { } late) return late;
-        var isKnown = Signals.IsKnown(cells.Mailbox!, sent);
-        if (!isKnown && Signals.TryStore(writes, cells.Mailbox!, sent) is { } unstored) return unstored;
-        var wait = waits.For(asker, cells.Root!) with { Existing = isKnown };
-        var mailbox = cells.Mailbox!;
-        return firm.Await(asker, run, () => Signals.WhyTooLate(mailbox, sent) ?? waits.Add(wait), (mailbox, sent));
+            // The confirmation may reveal that the method had already decided to continue.
+            return firm.Await(asker, run, () => redirects.RedirectOrServe(asker, cells, () => new CancelAccepted(cells.Run!.Outcome)));
+        });
     }
 
     // This runs again after each confirmation, until the firm journal shows what has become of the signal.
@@ -55,7 +44,8 @@ internal sealed class WorkflowChanges(
 
         // A journal that lacks a firm entry shows no later one either, so appending again could go on forever.
         if (isAppended) return OwnerRefusals.NotYet;
-        var refusal = WhyNotChange(run) ?? NeededLevel.WhyNot(call, command.ClusterLevel) ?? firm.WhyNot(run.IsOpen ? run : null);
+        var refusal = OwnerRefusals.WhyNotChange(call, run) ?? NeededLevel.WhyNot(call, command.ClusterLevel)
+            ?? firm.WhyNot(run.IsOpen ? run : null);
         if (refusal is not null) return refusal;
         if (!run.IsOpen || firm.KnowsWhetherEnded(run))
         {
@@ -71,6 +61,15 @@ internal sealed class WorkflowChanges(
     {
         if (command is DeleteCommand && finder.FindTombstone(command.Id) is not null) return AwaitDeletion(asker, command);
         if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
+
+        // These commands are meant for a whole chain. Force still applies to an old run whose steps don't stop, or that has forked.
+        var isForChain = command is PauseCommand or KeepEffectsCommand
+            || (command is ForceCancelCommand && cells is { IsOpen: false, IsHaltedByFork: false });
+        return isForChain ? redirects.RedirectOrServe(asker, cells, () => Operate(asker, command, cells)) : Operate(asker, command, cells);
+    }
+
+    private Reply? Operate(Origin asker, OperateCommand command, WorkflowCells cells)
+    {
         // Another owner may not have seen yet that the task has started, or that the job was replaced.
         var needsPlanner = command is RescheduleCommand || (command is RetryCommand { IsBulk: true } && cells.HasReusableKey);
         if (needsPlanner && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
@@ -82,18 +81,13 @@ internal sealed class WorkflowChanges(
             ForceCancelCommand when cells.Method is not null => cells,
             _ => null,
         };
-        var reply = WhyNotChange(cells) ?? firm.WhyNot(run, isForced: command is ForceCancelCommand)
+        var reply = OwnerRefusals.WhyNotChange(call, cells) ?? firm.WhyNot(run, isForced: command is ForceCancelCommand)
             ?? new Operations(call, writes, keys, cells).Carry(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
         if (command is DeleteCommand) return AwaitDeletion(asker, command);
         var wait = waits.For(asker, cells.Root!) with { Done = reply };
-        return firm.Await(asker, run, () => waits.Add(wait));
-    }
-
-    private Refused? WhyNotChange(WorkflowCells cells)
-    {
-        if (!call.Placement.Acts(cells.Bucket)) return OwnerRefusals.NotOwner;
-        return cells.Root is null ? OwnerRefusals.NotYet : null;
+        var isStop = command is ForceCancelCommand or KeepEffectsCommand;
+        return firm.Await(asker, run, () => isStop ? redirects.RedirectOrServe(asker, cells, () => waits.Add(wait)) : waits.Add(wait));
     }
 
     private Reply? AwaitDeletion(Origin asker, OperateCommand delete) =>

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 
 namespace Swim.Core.Api;
@@ -26,11 +27,16 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
         if (!call.Placement.Acts(find.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
         // The newest open workflow counts, and before that one which is not being cancelled.
         var open = KeyedJobs.OpenOf(store.Find(find.Bucket), find.Namespace, find.Place);
-        if (open.Exists(static job => job.HasReusableKey))
+        var hasReusable = open.Exists(static job => job.HasReusableKey);
+
+        // A successor doesn't count until it is released, so that it gets no signal ahead of the handover.
+        if (open.Exists(static job => !job.AwaitsParent)) open.RemoveAll(static job => job is { IsSuccessor: true, AwaitsParent: true });
+        if (hasReusable)
             return new Found((open.FindLast(static job => job.Phase == WorkflowPhase.Active) ?? open[^1]).Id);
         if (store.Find(find.Bucket)?.HolderOf(find.Place, find.Namespace, find.Key) is not { } holder)
             return new Refused(RefusalReason.NotFound, "KEY_NOT_FOUND", "No workflow in this namespace has that key.");
-        return FindTombstone(holder) is { } tombstone ? Deleted(holder, tombstone) : new Found(holder);
+        var newest = store.Find(holder)?.NewestRun?.Id ?? holder;
+        return FindTombstone(newest) is { } tombstone ? Deleted(newest, tombstone) : new Found(newest);
     }
 
     /// <summary>Serves a read that needs nothing but the workflow's cells.</summary>

@@ -110,6 +110,9 @@ public enum CellKind : byte
     /// <summary>Register, of a schedule: its newest run, including manual runs.</summary>
     LastRun = 0x24,
 
+    /// <summary>Max register, of a workflow method's run: a later run of its chain. Subkey (0 for the next, 1 for the newest).</summary>
+    Successor = 0x25,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

@@ -6,10 +6,14 @@ namespace Swim.Core.Cells;
 /// <content>What follows from its <see cref="JobTerms"/>. Design: docs/internals/jobs.md.</content>
 public sealed partial class WorkflowCells
 {
-    /// <summary>The place of its key. That is its own place unless the key is reusable.</summary>
+    /// <summary>The place of its key. That is its own place unless the key is reusable, or it is a successor.</summary>
     internal ulong KeyPlace => _flow?.ReusableKey ?? Id.Place;
 
+    /// <summary>True if its key can have several workflows over time. That includes every successor.</summary>
     internal bool HasReusableKey => _flow?.ReusableKey is not null;
+
+    /// <summary>True for a run that an earlier run of a workflow method has continued as.</summary>
+    internal bool IsSuccessor => _flow?.IsSuccessor == true;
 
     internal bool HasFailureHandler => _flow?.HasFailureHandler == true;
 
@@ -31,8 +35,9 @@ public sealed partial class WorkflowCells
         _flow ??= new();
         _flow.IsContinuation |= terms.After is not null;
         _flow.HasFailureHandler |= terms.FailureHandler.Length > 0;
-        if (!terms.IsReusable || _flow.ReusableKey is not null) return;
-        _flow.ReusableKey = WorkflowId.PlaceOf(value.Namespace, value.Key);
-        Charge(HeldMemory.OfKeyEntry);
+        _flow.IsSuccessor |= terms.FirstRun is not null;
+        if (_flow.ReusableKey is not null) return;
+        _flow.ReusableKey = terms.IsReusable ? WorkflowId.PlaceOf(value.Namespace, value.Key) : terms.FirstRun?.Place;
+        if (HasReusableKey) Charge(HeldMemory.OfKeyEntry);
     }
 }

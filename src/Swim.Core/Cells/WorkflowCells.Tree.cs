@@ -124,6 +124,8 @@ public sealed partial class WorkflowCells
 
         public bool IsReleased { get; set; }
 
+        public bool IsSuccessor { get; set; }
+
         public bool HasFailureHandler { get; set; }
     }
 }

@@ -34,6 +34,7 @@ internal sealed record JobTerms
 
     private const int Fields = 6;
     private const int FieldsWithJobControl = 10;
+    private const int FieldsWithChain = 12;
     private const int ToolBytesMax = 1_024;
 
     public KeyPolicy Policy { get; init; }
@@ -71,12 +72,20 @@ internal sealed record JobTerms
     /// <summary>The tool that is told of its failure, or an empty text.</summary>
     public string FailureHandler { get; init; } = "";
 
+    /// <summary>
+    /// For the successor of a workflow method's run, the first run of its chain. It is null otherwise. Only the planner sets it.
+    /// </summary>
+    public WorkflowId? FirstRun { get; init; }
+
+    /// <summary>The successor's position in its chain, in which the first run has number 1. It is 0 for any other workflow.</summary>
+    public long RunNumber { get; init; }
+
     public bool IsReusable => Policy != KeyPolicy.Once;
 
     /// <summary>False if an older node may ignore them. That is so for the call of a plain key alone.</summary>
     public bool NeedsLevel => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
 
-    public bool NeedsJobControl => EvenIfCancelled || MaxDelayMs > 0;
+    public bool NeedsJobControl => EvenIfCancelled || MaxDelayMs > 0 || FirstRun is not null;
 
     public static JobTerms Read(ref MessagePackReader reader)
     {
@@ -94,15 +103,17 @@ internal sealed record JobTerms
             EvenIfCancelled = fields > Fields + 1 && reader.ReadBoolean(),
             MaxDelayMs = fields > Fields + 2 ? reader.ReadCount() : 0,
             DueByMs = fields > Fields + 3 ? reader.ReadCount() : 0,
+            FirstRun = fields > FieldsWithJobControl ? reader.ReadId().OrNull() : null,
+            RunNumber = fields > FieldsWithJobControl + 1 ? reader.ReadCount(long.MaxValue / 2) : 0,
         };
-        for (var later = FieldsWithJobControl; later < fields; later++) Malformed.Skip(ref reader);
+        for (var later = FieldsWithChain; later < fields; later++) Malformed.Skip(ref reader);
         return terms;
     }
 
     public static void Write(ref MessagePackWriter writer, JobTerms terms)
     {
         var fields = terms.NeedsJobControl ? FieldsWithJobControl : Fields + (terms.ChainStart == default ? 0 : 1);
-        writer.WriteArrayHeader(fields);
+        writer.WriteArrayHeader(terms.FirstRun is null ? fields : FieldsWithChain);
         writer.Write((byte)terms.Policy);
         terms.Call.Write(ref writer);
         writer.Write(terms.Headers.Span);
@@ -114,6 +125,9 @@ internal sealed record JobTerms
         writer.Write(terms.EvenIfCancelled);
         writer.Write(terms.MaxDelayMs);
         writer.Write(terms.DueByMs);
+        if (terms.FirstRun is not { } first) return;
+        writer.WriteId(first);
+        writer.Write(terms.RunNumber);
     }
 
     /// <summary>

@@ -16,6 +16,9 @@ public sealed record Refused(RefusalReason Reason, string Code, string Message) 
 
     /// <summary>The ID with which a call that is out of order can be repeated, or null.</summary>
     internal CallId? Call { get; init; }
+
+    /// <summary>If the run of a workflow method has continued as a new run, the run at which to repeat the command.</summary>
+    internal WorkflowId? Successor { get; init; }
 }
 
 /// <summary>Kinds of refusal.</summary>

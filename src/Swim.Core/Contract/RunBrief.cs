@@ -1,3 +1,4 @@
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -50,10 +51,18 @@ internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key
             Level,
             static brief => brief.IsMethod,
             static (ref to, brief) => to.Write(brief.IsMethod),
-            static (ref from, brief) => brief with { IsMethod = from.ReadBoolean() });
+            static (ref from, brief) => brief with { IsMethod = from.ReadBoolean() })
+        .Then(
+            JournalLimits.LevelOfChains,
+            static brief => brief.Chain is not null,
+            static (ref to, brief) => to.WriteOptional(brief.Chain, RunChain.Write),
+            static (ref from, brief) => brief with { Chain = from.ReadOptional(RunChain.Read) });
 
     /// <summary>True in the view of a workflow method's run. Lists do not tell it.</summary>
     public bool IsMethod { get; init; }
+
+    /// <summary>It is set in the view of a run that has continued or is a successor. Lists do not tell it.</summary>
+    public RunChain? Chain { get; init; }
 
     /// <summary>Gives null where there is nothing to tell, so that such a workflow takes no further bytes.</summary>
     public static RunBrief? Of(RunActivity activity, long dueUnixMs, string key, string input) =>

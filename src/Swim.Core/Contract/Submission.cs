@@ -1,3 +1,4 @@
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
@@ -119,7 +120,10 @@ public sealed record SubmitCommand(
 /// <summary>A submission was stored, or was known.</summary>
 public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : Reply
 {
-    internal static WireForm<Submitted> Form => new(
+    /// <summary>The reply to a request. It is null for any other command, and if the method didn't reply in time.</summary>
+    internal RequestReply? Reply { get; init; }
+
+    internal static WireForm<Submitted> Form => new WireForm<Submitted>(
         4,
         static (ref to, reply) =>
         {
@@ -127,5 +131,10 @@ public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : R
             to.Write((byte)reply.Acked);
             to.Write(reply.Existing);
         },
-        static (ref from) => new(from.ReadIdFields(), (AckLevel)from.ReadByte(), from.ReadBoolean()));
+        static (ref from) => new(from.ReadIdFields(), (AckLevel)from.ReadByte(), from.ReadBoolean()))
+        .Then(
+            JournalLimits.LevelOfChains,
+            static stored => stored.Reply is not null,
+            static (ref to, stored) => to.WriteOptional(stored.Reply, RequestReply.Write),
+            static (ref from, stored) => stored with { Reply = from.ReadOptional(RequestReply.Read) });
 }

@@ -100,7 +100,7 @@ internal static class Calls
         Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explainer.Answer(command));
         Add(CommandType.Cancel, CancelCommand.Form, static (api, asker, command) => api.Changes.Cancel(asker, command));
         Add(CommandType.CancelKey, CancelKeyCommand.Form, static (api, asker, command) => api.Keys.Cancel(asker, command));
-        Add(CommandType.Signal, SignalCommand.Form, static (api, asker, command) => api.Changes.Signal(asker, command));
+        Add(CommandType.Signal, SignalCommand.Form, static (api, asker, command) => api.Signals.Serve(asker, command));
         Add(CommandType.DiscardSignal, DiscardSignalCommand.Form, static (api, asker, command) => api.Changes.Discard(asker, command));
         Add(CommandType.Operate, OperationCodec.Form, static (api, asker, command) => api.Changes.Operate(asker, command));
         Add(CommandType.Schedule, ScheduleCommand.Form, static (api, asker, command) => api.ScheduleServer.Serve(asker, command));

@@ -17,6 +17,7 @@ internal sealed class CommandParts
     private readonly CellStore _store;
     private readonly RunTable _runs;
     private readonly SubmitWaits _submitWaits;
+    private readonly ParkedCalls _parked;
     private readonly HistoryLister _lister;
     private readonly ListHandler _lists;
 
@@ -33,7 +34,10 @@ internal sealed class CommandParts
         Methods = new MethodWatch(call, store, parts.Runs, parts.Agreement);
         var firm = new FirmChanges(call, writes, parts.Duties, parts.Agreement);
         var keyHistory = new KeyHistory(call, store, writes);
-        Changes = new WorkflowChanges(call, writes, Finder, _submitWaits, parts.Due, parts.Duties, firm, keyHistory);
+        _parked = new ParkedCalls(call, store);
+        var redirects = new Redirects(call, store, _parked);
+        Changes = new WorkflowChanges(call, writes, Finder, _submitWaits, parts.Due, parts.Duties, firm, keyHistory, redirects);
+        Signals = new SignalCalls(call, writes, Finder, _submitWaits, firm, replicator.Acks, _parked, redirects);
         Keys = new KeyCalls(
             call, store, writes, parts.Planner.Keys, parts.Duties, _submitWaits, replicator.Cap, keyHistory, replicator.Readiness.Clock);
         Accounts = new NamespaceAccounts(call, store);
@@ -81,6 +85,8 @@ internal sealed class CommandParts
     public MethodWatch Methods { get; }
 
     public WorkflowChanges Changes { get; }
+
+    public SignalCalls Signals { get; }
 
     public KeyCalls Keys { get; }
 
@@ -134,7 +140,7 @@ internal sealed class CommandParts
     }
 
     /// <summary>True while a command waits for the workflow.</summary>
-    public bool Awaits(WorkflowId workflow) => Gets.Has(workflow) || _submitWaits.Has(workflow);
+    public bool Awaits(WorkflowId workflow) => Gets.Has(workflow) || _submitWaits.Has(workflow) || _parked.Has(workflow);
 
     /// <summary>Answers the commands that were waiting for these workflows to change or replicate.</summary>
     public void Review(IEnumerable<WorkflowId> changed)
@@ -143,7 +149,8 @@ internal sealed class CommandParts
         {
             Gets.Review(workflow);
             _submitWaits.Review(workflow);
-            if (!Gets.Has(workflow) && _store.Find(workflow)?.Follower is DerivedRun run) _runs.RestIfSmall(run);
+            _parked.Review(workflow);
+            if (!Gets.Has(workflow) && !_parked.Has(workflow) && _store.Find(workflow)?.Follower is DerivedRun run) _runs.RestIfSmall(run);
         }
     }
 
@@ -171,6 +178,7 @@ internal sealed class CommandParts
     {
         if (!_call.IsDiskFull) _submitWaits.Tend();
         Gets.Tend();
+        _parked.Tend();
         Accounts.Tend();
         Offenders.Tend();
         Relay.Tend();

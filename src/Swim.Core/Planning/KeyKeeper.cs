@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 
 namespace Swim.Core.Planning;
@@ -74,7 +75,7 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
     private static bool Supersedes(WorkflowCells later, WorkflowCells job, WorkflowCells? newcomer)
     {
         // Two sides of a partition have stored the same call. The rule for rivals cancels one, and this must not cancel the other.
-        if (later.Id.Place == job.Id.Place) return false;
+        if (later.Id.Place == job.Id.Place || later.FirstRunId == job.FirstRunId) return false;
         if (!later.HasReusableKey || (!job.HasReusableKey && later.Created < job.Created)) return false;
         if (later.Definition!.Name != job.Definition!.Name && later != newcomer && job != newcomer) return false;
         return job.HasStarted ? job.AwaitsRetry && later.Submission!.Terms?.Policy == KeyPolicy.Replace : !later.HasStarted;

@@ -65,7 +65,8 @@ internal sealed class Planner
         Keys = new KeyKeeper(store, writes, _flow.Agenda);
         _continuations = new Continuations(call, store, writes, _flow.Agenda, loads);
         _hooks = new FailureHooks(store, writes, _flow.Agenda);
-        _methods = new MethodPlanner(call, store, writes, proposer, decisions, Waiting.Offers, _flow.Agenda, _ends);
+        var handovers = new Handovers(store, writes, proposer, _flow.Agenda, loads);
+        _methods = new MethodPlanner(call, store, writes, proposer, decisions, Waiting.Offers, _flow.Agenda, _ends, handovers);
     }
 
     public KeyKeeper Keys { get; }

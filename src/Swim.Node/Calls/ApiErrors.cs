@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Grpc.Core;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 
 namespace Swim.Node.Calls;
 
@@ -30,8 +31,11 @@ internal static class ApiErrors
     {
         _ when refused.Call is { } call =>
             Of(StatusCode.FailedPrecondition, new V1.Error { Code = refused.Code, Message = refused.Message, CallId = call.ToString() }),
-        _ when refused.Holder is { } holder =>
-            Of(StatusCode.AlreadyExists, new V1.Error { Code = refused.Code, Message = refused.Message, Holder = holder.ToString() }),
+        _ when refused.Holder is { } holder => Of(
+            refused.Reason == RefusalReason.FailedPrecondition ? StatusCode.FailedPrecondition : StatusCode.AlreadyExists,
+            new V1.Error { Code = refused.Code, Message = refused.Message, Holder = holder.ToString() }),
+        _ when refused.Successor is { } next =>
+            Of(StatusCode.FailedPrecondition, new V1.Error { Code = refused.Code, Message = refused.Message, Successor = next.ToString() }),
         RefusalReason.NotFound => Of(StatusCode.NotFound, refused.Code, refused.Message),
         RefusalReason.AlreadyExists => Of(StatusCode.AlreadyExists, refused.Code, refused.Message),
         RefusalReason.FailedPrecondition => Of(StatusCode.FailedPrecondition, refused.Code, refused.Message),
@@ -40,19 +44,23 @@ internal static class ApiErrors
     };
 
     /// <summary>The code of a failed call to another node; that of its status where it tells none.</summary>
-    public static string CodeOf(RpcException failure)
+    public static string CodeOf(RpcException failure) => ErrorOf(failure)?.Code ?? failure.StatusCode.ToString();
+
+    /// <summary>Returns the run at which a failed call is to be repeated, or null.</summary>
+    public static WorkflowId? SuccessorOf(RpcException failure) => WorkflowId.TryParse(ErrorOf(failure)?.Successor, out var id) ? id : null;
+
+    public static RpcException Busy() =>
+        Of(StatusCode.ResourceExhausted, "BUSY", "This node is overloaded. Try again later, or use another node.", true);
+
+    private static V1.Error? ErrorOf(RpcException failure)
     {
         try
         {
-            if (failure.Trailers.GetValueBytes(Trailer) is { } bytes) return V1.Error.Parser.ParseFrom(bytes).Code;
+            return failure.Trailers.GetValueBytes(Trailer) is { } bytes ? V1.Error.Parser.ParseFrom(bytes) : null;
         }
         catch (InvalidProtocolBufferException)
         {
-            // Then the status tells.
+            return null;
         }
-
-        return failure.StatusCode.ToString();
     }
-
-    public static RpcException Busy() => Of(StatusCode.ResourceExhausted, "BUSY", "This node is overloaded. Try again later, or use another node.", true);
 }

@@ -44,6 +44,7 @@ internal static class ProtoMapping
             Key = view.Brief?.Key ?? "",
             InputSummary = view.Brief?.Input ?? "",
             Method = view.Brief?.IsMethod == true ? new() : null,
+            Chain = Serving.JournalMapping.ToProto(view.Brief?.Chain),
         };
         if (view.Facts?.Labels is { Count: > 0 } labels) RunLabels.AddTo(workflow.Labels, labels);
         workflow.Tasks.Capacity = view.Tasks.Count;

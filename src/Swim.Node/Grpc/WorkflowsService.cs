@@ -29,6 +29,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     private readonly CoreCalls _core = new(node);
     private readonly WorkflowCompiler _compiler = new(node);
 
+    private ChainCalls Chains => field ??= new(node, _core);
+
     public override Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context) =>
         request.WaitMs == 0 ? SubmitAsync(request, context) : SubmitAndWaitAsync(request, context);
 
@@ -120,7 +122,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var command = new CancelCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         if (request.Force) await OperateAsync(new ForceCancelCommand(command.Namespace, command.Id), "", "", context).ConfigureAwait(false);
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
-        var reply = await _core.AskAsync<CancelAccepted>(command, context).ConfigureAwait(false);
+        var reply = await Chains.AskAsync<CancelAccepted>(command, context).ConfigureAwait(false);
         return new CancelWorkflowResponse { State = (V1.WorkflowState)reply.State };
     }
 
@@ -267,11 +269,24 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         Check("event_id", request.EventId);
         if (!WaitTerms.IsName(request.Name)) throw ApiErrors.Invalid($"name must have {WaitTerms.NameRule}: give the event of 'wait_for'.");
+        CheckWait(request.WaitMs);
         var eventId = request.EventId.Length > 0 ? request.EventId : node.NewGuid().ToString("N");
         var (@namespace, id) = (NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
-        var command = new SignalCommand(@namespace, id, request.Name, eventId, PayloadOf(request)) { By = ApiCall.Of(context)?.ActOn(id) };
-        var reply = await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false);
-        return new SignalWorkflowResponse { EventId = eventId, Acked = ProtoMapping.ToProto(reply.Acked), Existing = reply.Existing };
+        var command = new SignalCommand(@namespace, id, request.Name, eventId, PayloadOf(request))
+        {
+            By = ApiCall.Of(context)?.ActOn(id),
+            Wait = TimeSpan.FromMilliseconds(request.WaitMs),
+            MaySkipRuns = request.CallerFollows || request.EventId.Length == 0,
+        };
+        var (run, stored) = await Chains.SignalAsync(command, request.CallerFollows, context).ConfigureAwait(false);
+        return new SignalWorkflowResponse
+        {
+            EventId = eventId,
+            Acked = ProtoMapping.ToProto(stored.Acked),
+            Existing = stored.Existing,
+            WorkflowId = run.ToString(),
+            Reply = JournalMapping.ToProto(stored.Reply),
+        };
     }
 
     public override async Task<DiscardSignalResponse> DiscardSignal(DiscardSignalRequest request, ServerCallContext context)
@@ -384,7 +399,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         if (Encoding.UTF8.GetByteCount(reason) > OperateCommand.ReasonBytesMax)
             throw ApiErrors.Invalid($"reason must have at most {OperateCommand.ReasonBytesMax} bytes.");
         command = command with { RequestId = requestId.Length > 0 ? requestId : node.NewGuid().ToString("N"), Reason = reason };
-        return _core.AskAsync<Operated>(command with { By = ApiCall.Of(context)?.ActOn(command.Id) }, context);
+        return Chains.AskAsync<Operated>(command with { By = ApiCall.Of(context)?.ActOn(command.Id) }, context);
     }
 
     private static OperationResponse ResponseOf(Operated done) => new() { Acked = ProtoMapping.ToProto(done.Acked) };

@@ -65,6 +65,11 @@ internal sealed partial class WorkLog(ILogger logger)
         + "Check the name and the recipient, or drain the signals with a timeout of zero just before the method returns")]
     public partial void SignalsLeftOver(WorkflowId workflow, int count, string name);
 
+    [LoggerMessage(1174, LogLevel.Warning,
+        "Workflow {Workflow} inherited {Count} signals that its previous run never waited for, such as '{Name}'. They are copied to every "
+        + "new run. Add a handler for that name, or list the signals with 'swim get' and remove them with 'swim discard'")]
+    public partial void SignalsPassedOver(WorkflowId workflow, int count, string name);
+
     [LoggerMessage(1130, LogLevel.Debug, "Workflow {Workflow} ({State}) is deleted after its retention period")]
     public partial void Collected(WorkflowId workflow, WorkflowState state);
 

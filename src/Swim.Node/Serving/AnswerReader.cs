@@ -66,11 +66,12 @@ internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments docu
         var command = new DecisionCommand((CommandKind)(byte)said.Kind, said.Step) { Source = Clip(said.Source) };
         return said.Kind switch
         {
-            Kind.Call => await ReadCallAsync(said, command, cancel).ConfigureAwait(false),
+            Kind.Call or Kind.Continue => await ReadCallAsync(said, command, cancel).ConfigureAwait(false),
             Kind.Wait => ReadWait(said, command),
             Kind.Status => command with { Json = Write(ValueOf(said), JournalLimits.StatusBytesMax) },
             Kind.Return => command with { Json = Write(ValueOf(said), WorkflowLimits.ResultBytesMax) },
-            Kind.Fail => command with
+            Kind.Reply when said.Code.Length == 0 => command with { Json = Write(ValueOf(said), JournalLimits.ReplyBytesMax) },
+            Kind.Fail or Kind.Reply => command with
             {
                 Code = ToolOutcome.Failed(said.Code.Length == 0 ? "TASK_FAILED" : said.Code, "").Failure!.Code,
                 Message = CellPayloads.Clip(said.Message, JournalLimits.MessageBytesMax),
@@ -138,6 +139,8 @@ internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments docu
             Kind.Wait => "The wait",
             Kind.Status => "The status",
             Kind.Return => "The result",
+            Kind.Reply => "The reply",
+            Kind.Continue => $"The continuation as '{DocumentPath.Shorten(command.Name)}'",
             _ => "A command",
         };
         var where = command is { Source.Length: > 0 } ? $" at {Clip(command.Source)}" : "";

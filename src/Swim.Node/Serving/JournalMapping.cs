@@ -32,6 +32,21 @@ internal static class JournalMapping
         BlockedMessage = status.BlockedMessage,
     };
 
+    public static V1.RequestReply? ToProto(RequestReply? reply) => reply is null ? null : new()
+    {
+        Json = Encoding.UTF8.GetString(reply.Json.Span),
+        Error = reply.Code.Length > 0 ? new V1.Error { Code = reply.Code, Message = reply.Message } : null,
+    };
+
+    public static V1.WorkflowChain? ToProto(RunChain? chain) => chain is null ? null : new()
+    {
+        RunNumber = chain.Number,
+        FirstId = chain.First.ToString(),
+        PreviousId = chain.Previous?.ToString() ?? "",
+        NextId = chain.Next?.ToString() ?? "",
+        NewestId = chain.Newest.ToString(),
+    };
+
     private static V1.UnreceivedEvent ToProto((string Name, string Id) signal) => new() { Name = signal.Name, EventId = signal.Id };
 
     private static V1.WorkflowStep ToProto(StepView step) => new()

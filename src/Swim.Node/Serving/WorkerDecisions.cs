@@ -5,6 +5,7 @@ using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node.Security.Access;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Node.Serving;
 
@@ -42,13 +43,21 @@ internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
     public async Task<V1.NodeMessage> ReadJournalAsync(string token, V1.ReadJournal read, CancellationToken cancel) =>
         new() { Token = token, Journal = await PageAsync(token, read.After, cancel).ConfigureAwait(false) };
 
+    private static string? NewFeatureOf(V1.DecisionCommand command) => command.Kind switch
+    {
+        Kind.WaitForStop => "A step has the option WaitForStop",
+        Kind.Reply => "The method replies to a request",
+        Kind.Continue => "The method uses ContinueAs",
+        _ => null,
+    };
+
     private async Task<TaskFailure?> RaiseLevelForAsync(V1.DecisionAnswer answer, StepDocuments steps, CancellationToken cancel)
     {
-        var waitsForStop = answer.Commands.Any(static command => command.Kind == V1.DecisionCommand.Types.Kind.WaitForStop);
-        if (!waitsForStop && steps.MembersLevel < LanguageLevel.OfJobControl) return null;
-        var feature = waitsForStop ? "the option WaitForStop" : "a limit by a header";
+        var feature = answer.Commands.Select(NewFeatureOf).FirstOrDefault(static feature => feature is not null);
+        if (steps.MembersLevel >= LanguageLevel.OfJobControl) feature ??= "A step has a limit by a header";
+        if (feature is null) return null;
         return await _returned.RaiseLevelAsync(LanguageLevel.OfJobControl, cancel).ConfigureAwait(false) is { } refusal
-            ? new TaskFailure(refusal.Code, $"A step has {feature}. {refusal.Message}", Retryable: false)
+            ? new TaskFailure(refusal.Code, $"{feature}. {refusal.Message}", Retryable: false)
             : null;
     }
 

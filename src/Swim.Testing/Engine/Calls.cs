@@ -15,8 +15,11 @@ internal sealed class Calls
 
     private static readonly Refused Rests = new(
         RefusalReason.FailedPrecondition, "TEST_CLUSTER_RESTS",
-        "The test cluster rests, and this workflow has not ended: it waits for a time, an event or a worker. Call AdvanceAsync, or send "
-        + "the event, before you wait for its result. ExplainAsync says what it waits for.");
+        "The test cluster rests, and this workflow has not ended or replied: it waits for a time, an event or a worker. Call AdvanceAsync, "
+        + "or send the event, before you wait for its result. ExplainAsync says what it waits for.");
+
+    // A signal that doesn't wait at all would not be a request.
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
     private readonly Machines _machines;
     private readonly List<Call> _held = [];
@@ -37,7 +40,7 @@ internal sealed class Calls
 
     /// <summary>The workflows that the test waits for.</summary>
     public IEnumerable<WorkflowId> Awaited =>
-        _polls.Where(static poll => poll.Turn is null).Select(static poll => ((GetCommand)poll.Command).Id);
+        _polls.Where(static poll => poll.Turn is null).Select(static poll => ((WorkflowCommand)poll.Command).Id);
 
     public void Add(Call call)
     {
@@ -50,6 +53,9 @@ internal sealed class Calls
         _polls.Add(call);
         call.Turn?.OnWaiting?.Invoke();
         call.Turn?.Polls += 1;
+
+        // A request is stored at once, and only its reply is polled for.
+        if (!call.IsRead) Ask(call);
     }
 
     /// <summary>Its caller has given up.</summary>
@@ -88,8 +94,18 @@ internal sealed class Calls
         foreach (var poll in _polls.FindAll(static poll => poll.Turn is null)) Answer(poll, Rests);
     }
 
-    private static bool HasNews(GetCommand get, Reply reply) =>
-        reply is not Shown { View: var view } || view.State.IsTerminal() || (get.Known != 0 && get.Known != view.Fingerprint());
+    private static bool HasNews(Command poll, Reply reply) => (poll, reply) switch
+    {
+        (GetCommand get, Shown { View: var view }) => view.State.IsTerminal() || (get.Known != 0 && get.Known != view.Fingerprint()),
+        _ => reply is not Submitted { Reply: null },
+    };
+
+    private static Command WithoutWait(Command command) => command switch
+    {
+        GetCommand get => get with { Wait = TimeSpan.Zero },
+        SignalCommand { IsRequest: true } request => request with { Wait = ShortestWait },
+        _ => command,
+    };
 
     private void Ask(Call call)
     {
@@ -97,7 +113,7 @@ internal sealed class Calls
         if (node.Serves)
         {
             _asked.Add(call);
-            node.Ask(call.Command is GetCommand get ? get with { Wait = TimeSpan.Zero } : call.Command, reply => OnReply(call, reply));
+            node.Ask(WithoutWait(call.Command), reply => OnReply(call, reply));
         }
         else if (_machines.IsStarting(call.Node))
         {
@@ -112,7 +128,7 @@ internal sealed class Calls
     private void OnReply(Call call, Reply reply)
     {
         _asked.Remove(call);
-        if (!call.IsPoll || HasNews((GetCommand)call.Command, reply)) Answer(call, reply);
+        if (!call.IsPoll || HasNews(call.Command, reply)) Answer(call, reply);
     }
 
     private void OnKilled(int node)
@@ -140,7 +156,7 @@ internal sealed class Call(int node, Command command, Turn? turn)
 
     public Turn? Turn => turn;
 
-    public bool IsPoll => command is GetCommand get && get.Wait > TimeSpan.Zero;
+    public bool IsPoll => command is GetCommand { Wait.Ticks: > 0 } or SignalCommand { IsRequest: true };
 
     public bool IsRead => TimeJumps.IsRead(command);
 

@@ -19,6 +19,11 @@ internal static class MethodCluster
 
     public static async Task<WorkflowState> StateAsync(this WorkflowHandle run) => (await run.StatusAsync()).State;
 
+    /// <summary>Runs a lambda that returns a string, which becomes the result of the run.</summary>
+    public static Task<WorkflowHandle> RunForTextAsync(
+        this SwimTestCluster cluster, Func<WorkflowContext, Task<string>> body, [CallerMemberName] string name = "") =>
+        cluster.RunAsync(body, name: name);
+
     public static async Task<WorkflowHandle> RunAsync(
         this SwimTestCluster cluster, Func<WorkflowContext, Task> body, JobOptions? options = null, [CallerMemberName] string name = "")
     {

@@ -1,4 +1,5 @@
 using Swim.V1;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Client.Workflows.Journals;
 
@@ -18,6 +19,8 @@ internal static class JournalDownload
             journal.Run ??= answer.Run;
             if (answer.Page.FromStart) journal.Decisions.Clear();
             journal.Decisions.AddRange(answer.Page.Decisions);
+            if (answer.Page.Decisions.SelectMany(static one => one.Commands).Any(static one => one.Kind is Kind.Reply or Kind.Continue))
+                journal.SwimJournal = JournalText.Format;
             if (!answer.Page.More) return journal;
             request.After = answer.Page.Decisions[^1].Id;
         }

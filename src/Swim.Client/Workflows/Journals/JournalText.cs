@@ -11,7 +11,8 @@ namespace Swim.Client.Workflows.Journals;
 internal static class JournalText
 {
     public const int FirstFormat = 1;
-    public const int Format = 2;
+    public const int FormatWithPending = 2;
+    public const int Format = 3;
 
     private const string FormatField = "swim_journal";
     private const string WriteAgain = "Write it with 'swim journal ID'.";

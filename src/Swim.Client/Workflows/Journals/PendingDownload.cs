@@ -31,7 +31,8 @@ internal sealed class PendingDownload(SwimClient client, JournalFile journal, Ca
             await ReadSignalsAsync().ConfigureAwait(false);
         }
 
-        if (_pending.CalculateSize() > 0) (journal.SwimJournal, journal.Pending) = (JournalText.Format, _pending);
+        if (_pending.CalculateSize() > 0)
+            (journal.SwimJournal, journal.Pending) = (Math.Max(journal.SwimJournal, JournalText.FormatWithPending), _pending);
         return journal;
     }
 

@@ -5,6 +5,8 @@ namespace Swim.Client.Workflows.Replay;
 /// <summary>Says why a run cannot go on with this code, where that is, and what to do about it.</summary>
 internal sealed record Blockage(string Code, string Message, Exception? Cause = null)
 {
+    public const string UnreadableCode = "UNREADABLE_VALUE";
+
     private const string Differs = "REPLAY_MISMATCH";
     private const string Escaped = "NOT_DETERMINISTIC";
     private const string Stuck = "WORKFLOW_STUCK";
@@ -71,13 +73,28 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
     public static Blockage SecondWait(Step first, SourceLine at) => new(
         Invalid,
         $"The wait for '{first.Name}' at {at} began while the one at {first.Source} is open. Cancel the first wait with a token, "
-        + $"or give each wait its own name with SwimEvent.For. {Deploy}");
+        + $"or give each wait its own name with SwimEvent.For. A handler from On also waits while WaitUntilAsync does. {Deploy}");
+
+    public static Blockage SecondHandler(SignalHandler first, SignalHandler second) => new(
+        Invalid,
+        $"The handler for '{first.Name}' at {second.Source} is the second, after the one at {first.Source}. Call On once for each name, "
+        + $"outside of any loop. {Deploy}");
+
+    public static Blockage WaitInHandler(Step wait, SourceLine at) => new(
+        Invalid,
+        $"WaitUntilAsync at {at} was called from the handler for '{wait.Name}'. Handlers run one at a time, so no other handler could "
+        + $"make the condition true. Record the signal in the method's state, and wait in the method itself. {Deploy}");
+
+    public static Blockage ReturnInHandler(Step wait) => new(
+        Invalid,
+        $"The method returned while the handler for '{wait.Name}' at {wait.Source} was running. Await WaitUntilAsync before returning. "
+        + $"Instead of racing it with Task.WhenAny, give it a timeout or put the other task into its condition. {Deploy}");
 
     public static Blockage Unreadable(string what, Exception fault) =>
-        new("UNREADABLE_VALUE", $"{what} cannot be read: {Quote(fault)} Use a type that takes the stored value. {Deploy}", fault);
+        new(UnreadableCode, $"{what} cannot be read: {Quote(fault)} Use a type that takes the stored value. {Deploy}", fault);
 
     public static Blockage UnreadableSignal(RunKey run, Step wait, string eventId, Exception fault) => new(
-        "UNREADABLE_VALUE",
+        UnreadableCode,
         $"The result of {wait} cannot be read. To continue without this signal, run `swim discard {run.WorkflowId}"
         + $"{ShellText.NamespaceOption(run.Namespace)} {ShellText.Arguments(wait.Name, eventId)}`. "
         + $"To receive it, deploy a type that accepts its payload. {Quote(fault)}",

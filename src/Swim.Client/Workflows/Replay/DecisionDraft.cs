@@ -12,6 +12,7 @@ internal sealed class DecisionDraft(bool isReplay)
 
     private readonly Dictionary<string, int> _documents = [];
     private readonly DecisionAnswer _answer = new();
+    private readonly List<DecisionCommand> _replies = [];
     private long _bytes;
 
     public bool IsReplay => isReplay;
@@ -26,6 +27,9 @@ internal sealed class DecisionDraft(bool isReplay)
     public string? StatusJson { get; set; }
 
     public DecisionCommand? End { get; set; }
+
+    /// <summary>The run that the method continues as. It counts only if <see cref="End"/> is a return.</summary>
+    public (DecisionCommand Command, string Document)? Successor { get; set; }
 
     public bool IsTooLarge => _bytes > RunLimits.DecisionBytesMax;
 
@@ -59,9 +63,19 @@ internal sealed class DecisionDraft(bool isReplay)
         if (!isReplay) Add(new DecisionCommand { Kind = Kind.Cancel, Step = step.Number });
     }
 
+    /// <summary>Replies to the signal of a wait, with the JSON or the error of <paramref name="outcome"/>.</summary>
+    public void Reply(Step wait, DecisionCommand outcome)
+    {
+        if (isReplay) return;
+        _replies.Add(new DecisionCommand(outcome) { Kind = Kind.Reply, Step = wait.Number, Source = wait.Source.ToString() });
+    }
+
     public DecisionAnswer Finish()
     {
+        // Replies come last, because a replay recognizes a discarded signal by the decision's first command.
+        _replies.ForEach(Add);
         if (StatusJson is not null) Add(new DecisionCommand { Kind = Kind.Status, Json = StatusJson });
+        if (End?.Kind == Kind.Return && Successor is var (next, document)) Add(new DecisionCommand(next) { Document = IndexOf(document) });
         if (End is not null) Add(End);
         return _answer;
     }

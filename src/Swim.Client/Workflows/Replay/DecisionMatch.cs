@@ -11,7 +11,7 @@ internal static class DecisionMatch
     /// <summary>Gives the steps their stored numbers. Returns the first difference, or null.</summary>
     public static string? Bind(DecisionDraft made, Decision stored) => BindSteps(made.Opened, stored.Commands, stored.TimeUnixMs)
         ?? CompareCancels(made.Cancelled, stored.Commands)
-        ?? CompareEnds(made.End, stored.Commands.LastOrDefault());
+        ?? CompareEnds(made, stored.Commands);
 
     /// <summary>Returns a delay whose stored partner has another deadline, or null. The steps have their stored numbers.</summary>
     public static Step? FindChangedDelay(DecisionDraft made, Decision stored)
@@ -83,10 +83,17 @@ internal static class DecisionMatch
         return stored.Count > 0 ? $"it no longer cancels step {stored.Min()}" : null;
     }
 
-    private static string? CompareEnds(DecisionCommand? made, DecisionCommand? last)
+    private static string? CompareEnds(DecisionDraft draft, IList<DecisionCommand> stored)
     {
+        var (made, last) = (draft.End, stored.LastOrDefault());
+        var continues = made?.Kind == Kind.Return && draft.Successor is not null;
+
+        // The node replaces a decision to continue if a cancellation has overtaken it.
+        if (continues && last?.Kind == Kind.Cancelled) return null;
         if (last?.Kind is not (Kind.Return or Kind.Fail or Kind.Cancelled)) return made is null ? null : "it ends where the run went on";
         if (made?.Kind != last.Kind || made.Code != last.Code) return "it does not end as the run did";
+        if (continues != stored is [.., { Kind: Kind.Continue }, _])
+            return continues ? "it continues as a new run" : "it no longer continues";
         return Difference(made.Json, last.Json) is { } difference ? $"its result has {difference}" : null;
     }
 

@@ -8,6 +8,12 @@ internal static class RunLimits
     public const int DecisionBytesMax = 3 << 20;
     public const int ResultBytesMax = 2 << 20;
     public const int StatusBytesMax = 32 << 10;
+    public const int ReplyBytesMax = 32 << 10;
+
+    // Replays depend on these two values, so they must never change.
+    public const int StepsOfLongRun = 2_000;
+    public const int ReceivedBytesOfLongRun = 8 << 20;
+
     public const int CodeLengthMax = 64;
     public const int MessageLengthMax = 1_024;
 

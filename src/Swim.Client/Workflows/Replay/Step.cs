@@ -1,3 +1,4 @@
+using Swim.Client.Flows;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
 
@@ -39,6 +40,9 @@ internal abstract class Step
 
     public bool DiscardsUnreadable { get; init; }
 
+    /// <summary>True for the wait of a request's handler. If it discards a payload, the sender gets an error.</summary>
+    public bool IsRequest { get; init; }
+
     public CancellationTokenRegistration Cancellation { get; set; }
 
     public bool IsCall => Options is not null;
@@ -77,6 +81,21 @@ internal sealed class Step<T> : Step
 
     public override Task Completion => Task;
 
+    public static Step<T> OfDelay(DateTimeOffset deadline, SourceLine at) =>
+        new() { Name = "", Source = at, DeadlineMs = UnixMsOf(deadline) };
+
+    public static Step<T> OfSignal(
+        SwimEvent<T> signal, DateTimeOffset? deadline, bool isPoll, SourceLine at, bool isRequest = false) => new()
+        {
+            Name = signal.Name,
+            Source = at,
+            DeadlineMs = UnixMsOf(deadline),
+            IsPoll = isPoll,
+            IsApproval = signal.IsApproval,
+            DiscardsUnreadable = signal.DiscardUnreadable,
+            IsRequest = isRequest,
+        };
+
     public override void Succeed(string result, ValueJson json) =>
         _end.SetResult(typeof(T) == typeof(NoResult) ? default! : Read(result, json));
 
@@ -88,6 +107,9 @@ internal sealed class Step<T> : Step
     }
 
     public override void Cancel(CancellationToken cause) => _end.SetCanceled(cause);
+
+    // The protocol uses 0 for no deadline.
+    private static long UnixMsOf(DateTimeOffset? deadline) => deadline is { } time ? Math.Max(1, time.ToUnixTimeMilliseconds()) : 0;
 
     private T Read(string result, ValueJson json)
     {

@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
 using Swim.Client.Flows;
 using Swim.Client.Values;
 using Swim.Client.Workflows.Calls;
@@ -21,6 +23,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     private readonly Dictionary<string, Step> _byEvent = [];
     private readonly CancellationTokenSource _cancelled = new();
     private int _count;
+    private long _receivedBytes;
     private int _refusingDecisions;
     private int _lastCleanupStep;
     private int _callsWhileHalted;
@@ -34,6 +37,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     public int OpenCount => _open.Count;
 
+    public bool IsLong => _count >= RunLimits.StepsOfLongRun || _receivedBytes >= RunLimits.ReceivedBytesOfLongRun;
+
     public CancellationToken Cancelled => _cancelled.Token;
 
     public Task<T> Call<T>(Func<StepCall> read, StepOptions? options, SourceLine at, CancellationToken cancel)
@@ -45,7 +50,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
             var call = read();
             var (document, input) = documents.Write(call, options, Draft.IsReplay);
             var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = at, Options = options, InputJson = input };
-            return Open(step, document, cancel);
+            return TryOpen(step, document, cancel) ? step.Task : Never<T>();
         }
         catch (Exception fault) when (RunEnds.FailureOf(fault) is null)
         {
@@ -56,25 +61,33 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     public Task Delay(DateTimeOffset deadline, bool isCleanup, SourceLine at, CancellationToken cancel)
     {
         if (Refusal<NoResult>(isCleanup, at, cancel) is { } refused) return refused;
-        var step = new Step<NoResult> { Name = "", Source = at, DeadlineMs = UnixMsOf(deadline) };
+        var step = Step<NoResult>.OfDelay(deadline, at);
         if (isCleanup) _cleanupDelays.Add(step);
-        return Open(step, null, cancel);
+        return TryOpen(step, null, cancel) ? step.Task : Never<NoResult>();
     }
 
     public Task<T> Wait<T>(SwimEvent<T> signal, DateTimeOffset? deadline, bool isPoll, SourceLine at, CancellationToken cancel)
     {
         if (Refusal<T>(isCleanup: false, at, cancel) is { } refused) return refused;
         if (_byEvent.TryGetValue(signal.Name, out var first)) return Block<T>(Blockage.SecondWait(first, at));
-        var step = new Step<T>
-        {
-            Name = signal.Name,
-            Source = at,
-            DeadlineMs = UnixMsOf(deadline),
-            IsPoll = isPoll,
-            IsApproval = signal.IsApproval,
-            DiscardsUnreadable = signal.DiscardUnreadable,
-        };
-        return Open(step, null, cancel);
+        var step = Step<T>.OfSignal(signal, deadline, isPoll, at);
+        return TryOpen(step, null, cancel) ? step.Task : Never<T>();
+    }
+
+    /// <summary>Opens a wait or a delay for the <see cref="SignalLoop"/>, which has checked that the run isn't cancelled.</summary>
+    public Step Listen(Step wait)
+    {
+        if (_byEvent.TryGetValue(wait.Name, out var first)) scheduler.Block(Blockage.SecondWait(first, wait.Source));
+        else TryOpen(wait, null, default);
+        return wait;
+    }
+
+    public void Cancel(Step step, CancellationToken cause)
+    {
+        if (!scheduler.IsCalledByOwnCode() || !_open.Contains(step)) return;
+        Close(step);
+        Draft.Cancel(step);
+        step.Cancel(cause);
     }
 
     /// <summary>
@@ -83,6 +96,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     public void Deliver(V1.DecisionInput input, V1.Decision? stored)
     {
         if (!_byNumber.TryGetValue(input.Step, out var step)) return;
+        _receivedBytes += Encoding.UTF8.GetByteCount(input.Json);
         if (input.Kind == InputKind.Event && IsDiscarded(step, input, stored))
         {
             Reopen(step);
@@ -137,18 +151,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
             "Pass IDs in place of data, or await the steps in groups"));
     }
 
-    // The protocol uses 0 for no deadline.
-    private static long UnixMsOf(DateTimeOffset? deadline) => deadline is { } time ? Math.Max(1, time.ToUnixTimeMilliseconds()) : 0;
-
-    private static Task<T> Never<T>() => new TaskCompletionSource<T>().Task;
-
-    private Task<T> Block<T>(Blockage why)
-    {
-        scheduler.Block(why);
-        return Never<T>();
-    }
-
-    private Task<T>? Refusal<T>(bool isCleanup, SourceLine at, CancellationToken cancel)
+    /// <summary>Returns the task that the method gets in place of a new step, or null if the step may start.</summary>
+    public Task<T>? Refusal<T>(bool isCleanup, SourceLine at, CancellationToken cancel)
     {
         if (!scheduler.IsCalledByOwnCode()) return Never<T>();
         // A task that never ends stops a loop which catches everything, and an exception stops one which does not await.
@@ -162,6 +166,14 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         _hasCancelledStep |= Cancelled.IsCancellationRequested;
         if (cause == Cancelled) warnings.OnSkipped(Draft, at);
         return !Cancelled.IsCancellationRequested || MayRefuseAgain() ? Task.FromCanceled<T>(cause) : EndAsCancelled<T>();
+    }
+
+    private static Task<T> Never<T>() => new TaskCompletionSource<T>().Task;
+
+    private Task<T> Block<T>(Blockage why)
+    {
+        scheduler.Block(why);
+        return Never<T>();
     }
 
     private Task<T> EndAsCancelled<T>()
@@ -178,13 +190,14 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         return Draft.Refused < RunLimits.StepsMax && (_refusingDecisions < RoundsOfCleanup || _count <= _lastCleanupStep);
     }
 
-    private Task<T> Open<T>(Step<T> step, string? document, CancellationToken cancel)
+    private bool TryOpen(Step step, string? document, CancellationToken cancel)
     {
         if (_count >= WithReserve(RunLimits.StepsMax))
         {
-            if (Cancelled.IsCancellationRequested) return EndAsCancelled<T>();
-            return Block<T>(Blockage.TooLarge(
-                $"A run can have {RunLimits.StepsMax} steps, and {step} is one more", "End the method here, and do the rest in a new run"));
+            var tooLarge = Blockage.TooLarge(
+                $"A run can have {RunLimits.StepsMax} steps, and {step} is one more", "End the method here, and ContinueAs a new run");
+            _ = Cancelled.IsCancellationRequested ? EndAsCancelled<NoResult>() : Block<NoResult>(tooLarge);
+            return false;
         }
 
         step.Number = step.Order = ++_count;
@@ -194,7 +207,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         if (step.Options?.WaitForStop == true) Draft.WaitForStop(step);
         CheckSize();
         step.Cancellation = cancel.UnsafeRegister((_, cause) => Cancel(step, cause), null);
-        return step.Task;
+        return true;
     }
 
     // A replay follows the journal, because newer code may be able to read a payload that was discarded.
@@ -205,12 +218,16 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         if (!wait.DiscardsUnreadable || _count >= RunLimits.StepsMax) return false;
         try
         {
-            json.Read(signal.Json.Length > 0 ? signal.Json : "null", wait.ResultType);
+            var payload = json.Read(signal.Json.Length > 0 ? signal.Json : "null", wait.ResultType);
+            if (payload is null && wait.IsRequest && !wait.ResultType.IsValueType)
+                throw new JsonException("The payload is missing or null.");
             return false;
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             warnings.OnDiscarded(wait, signal.EventId, fault);
+            var message = RunLimits.Cut($"The payload of '{wait.Name}' cannot be read: {fault.Message}", RunLimits.MessageLengthMax);
+            if (wait.IsRequest) Draft.Reply(wait, new V1.DecisionCommand { Code = Blockage.UnreadableCode, Message = message });
             return true;
         }
     }
@@ -237,14 +254,6 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
                 ? Blockage.UnreadableSignal(run, step, input.EventId, fault)
                 : Blockage.Unreadable($"The result of {step}", fault));
         }
-    }
-
-    private void Cancel(Step step, CancellationToken cause)
-    {
-        if (!scheduler.IsCalledByOwnCode() || !_open.Contains(step)) return;
-        Close(step);
-        Draft.Cancel(step);
-        step.Cancel(cause);
     }
 
     private void Close(Step step)

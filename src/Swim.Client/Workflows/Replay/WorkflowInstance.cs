@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics;
+using System.Linq.Expressions;
 using System.Security.Cryptography;
 using System.Text;
 using Swim.Client.Handlers;
@@ -22,6 +23,7 @@ internal sealed class WorkflowInstance
     private readonly WorkflowProgram _program;
     private readonly EscapeMonitor _escapes;
     private Task? _running;
+    private SuccessorCall? _successor;
     private ulong _seed;
     private long _guids;
     private long _busySince;
@@ -37,6 +39,8 @@ internal sealed class WorkflowInstance
         Scheduler = new WorkflowScheduler(new SourceLine($"the start of {Method.Origin}", 0), _escapes.OnLateEscape);
         Versions = new RunVersions(Method, Scheduler);
         Steps = new StepTable(Key, Scheduler, program.Json, program.Documents, new StepWarnings(this, program.Log));
+        Signals = new SignalLoop(Steps, Scheduler);
+        Replies = new RequestReplies(Steps, Scheduler, program.Json);
         Calls = new CallReader(program.Handlers, program.Json, call => program.Find(call, Scheduler));
     }
 
@@ -54,6 +58,10 @@ internal sealed class WorkflowInstance
     public Step? ChangedDelay { get; private set; }
 
     public StepTable Steps { get; }
+
+    public SignalLoop Signals { get; }
+
+    public RequestReplies Replies { get; }
 
     public CallReader Calls { get; }
 
@@ -149,6 +157,11 @@ internal sealed class WorkflowInstance
         }
     }
 
+    public void ContinueAs(LambdaExpression call, SourceLine at)
+    {
+        if (Scheduler.IsCalledByOwnCode()) _successor = new SuccessorCall(call, at);
+    }
+
     private DecisionDraft Apply(long timeMs, IReadOnlyList<DecisionInput> inputs, Decision? stored)
     {
         var isReplay = stored is not null;
@@ -166,6 +179,9 @@ internal sealed class WorkflowInstance
                 else if (input.Kind == InputKind.Cancelled) Scheduler.Post(Steps.CancelRun);
                 else Steps.Deliver(input, stored);
             });
+            Signals.OnInput();
+            while (Signals.HasWork && !Scheduler.IsHalted && _running is { IsCompleted: false })
+                RunMonitored(() => Scheduler.Post(Signals.Advance));
             if (_running is { IsCompleted: true } && !Scheduler.IsHalted) RunMonitored(() => End(_running));
         }
 
@@ -259,8 +275,29 @@ internal sealed class WorkflowInstance
         {
             Steps.Draft.End = RunEnds.Of(ended, Method, Steps.Cancelled.IsCancellationRequested, _program.Json);
             CheckSize(Steps.Draft.End.Json, RunLimits.ResultBytesMax, $"The result of {Method.Origin}");
+            if (Steps.Draft.End.Kind == DecisionCommand.Types.Kind.Return) CompleteReturn();
             Scheduler.Halt();
         });
+    }
+
+    private void CompleteReturn()
+    {
+        // A cancellation ends the whole chain, even if the method has caught it.
+        if (Steps.Cancelled.IsCancellationRequested)
+        {
+            if (_successor is not null) Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };
+            return;
+        }
+
+        if (Signals.Unfinished is { } wait) Scheduler.Block(Blockage.ReturnInHandler(wait));
+        try
+        {
+            Steps.Draft.Successor = _successor?.Write(Calls);
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            Scheduler.Block(Blockage.InvalidCall(fault, _successor!.Source));
+        }
     }
 
     private void CheckSize(string json, int bytesMax, string what)

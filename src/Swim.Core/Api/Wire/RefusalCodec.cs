@@ -30,7 +30,12 @@ internal static class RefusalCodec
             JobTerms.Level,
             static refusal => refusal.Call is not null,
             static (ref to, refusal) => (refusal.Call ?? default).Write(ref to),
-            static (ref from, refusal) => refusal with { Call = CallId.Read(ref from) is { UnixUs: > 0 } call ? call : null });
+            static (ref from, refusal) => refusal with { Call = CallId.Read(ref from) is { UnixUs: > 0 } call ? call : null })
+        .Then(
+            LanguageLevel.OfJobControl,
+            static refusal => refusal.Successor is not null,
+            static (ref to, refusal) => to.WriteId(refusal.Successor ?? default),
+            static (ref from, refusal) => refusal with { Successor = from.ReadId().OrNull() });
 
     private static Refused WithOldHolder(Refused refusal) => refusal with { Holder = OldTexts.HolderIn(refusal) };
 }

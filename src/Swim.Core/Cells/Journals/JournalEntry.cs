@@ -38,6 +38,10 @@ internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, in
     /// <summary>Returns the ID of the child that runs one of its calls.</summary>
     public WorkflowId ChildOf(WorkflowId run, int task, int step) => new(Lineage.PlaceOf(run, task, step), StableHash.Of(Id, (ulong)step));
 
+    /// <summary>Returns the ID of the run that its decision continues as. That run lies in the same bucket.</summary>
+    public WorkflowId SuccessorOf(WorkflowId run) =>
+        new(Buckets.Beside(run.Place, StableHash.Of(run.Place, run.Content, Id)), StableHash.Of(Id, run.Content));
+
     public byte[] Encode(Blob body) => CellPayloads.Write((ref writer) =>
     {
         writer.WriteArrayHeader(RewindsTo is null ? Fields : Fields + 1);

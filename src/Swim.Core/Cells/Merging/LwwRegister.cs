@@ -26,6 +26,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
         // A status ranks by its state first: by time alone, a late RUNNING would undo a result.
         var order = one.Key.Kind == CellKind.Status ? one.Status.CompareTo(other.Status) : CallOf(one).CompareTo(CallOf(other));
         if (one.Key.Kind == CellKind.FirmEntry) order = FirmEntry.Of(one).Rank.CompareTo(FirmEntry.Of(other).Rank);
+        if (one.Key.Kind == CellKind.Successor) order = SuccessorLink.Of(one).Number.CompareTo(SuccessorLink.Of(other).Number);
         if (order == 0 && one.Key.Kind != CellKind.Status) order = CompareTimes(one, other);
         if (order == 0) order = one.Dot.CompareTo(other.Dot);
         return order != 0 ? order : one.Payload.Span.SequenceCompareTo(other.Payload.Span);

@@ -240,6 +240,7 @@ public static class CellPayloads
             case CellKind.Term: return cell.Key.Subkey is { A: <= Term.RoundMax, C: 0 };
             case CellKind.JournalEntry: JournalEntry.Read(cell.Key.Subkey, ref reader); break;
             case CellKind.FirmEntry: FirmEntry.Read(ref reader); break;
+            case CellKind.Successor: SuccessorLink.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;

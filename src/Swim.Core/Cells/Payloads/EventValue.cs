@@ -36,6 +36,9 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
         return reader.ReadInt64();
     }
 
+    /// <summary>Returns the payload for a copy of the cell. The copy keeps the event's time, although it gets a new stamp.</summary>
+    public static byte[] CopyOf(Cell cell) => (CellPayloads.Read(cell, Read) with { AtUnixMs = TimeOf(cell) }).Encode();
+
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
         writer.WriteArrayHeader(AtUnixMs == 0 ? Fields : Fields + 1);

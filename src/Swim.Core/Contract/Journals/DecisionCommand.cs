@@ -12,6 +12,8 @@ internal enum CommandKind : byte
     Return = 5,
     Fail = 6,
     Cancelled = 7,
+    Reply = 9,
+    Continue = 10,
 }
 
 /// <summary>Something that a workflow method does. The message of the same name in workers.proto says which fields each kind has.</summary>
@@ -67,6 +69,9 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
 
     public bool EndsRun => Kind is CommandKind.Return or CommandKind.Fail or CommandKind.Cancelled;
 
+    /// <summary>True for a command whose effect is visible outside the run, and so can't be taken back.</summary>
+    public bool IsIrrevocable => Kind is CommandKind.Call or CommandKind.Reply || EndsRun;
+
     public static void Write(ref MessagePackWriter writer, DecisionCommand command) => Form.Write(ref writer, command, JournalLimits.Level);
 
     public static DecisionCommand Read(ref MessagePackReader reader) => Form.Read(ref reader);
@@ -85,7 +90,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     }
 
     private static DecisionCommand ReadFields(ref MessagePackReader from) =>
-        new(from.ReadOneOf(CommandKind.Call, CommandKind.Cancelled), from.ReadIndex())
+        new(from.ReadOneOf(CommandKind.Call, CommandKind.Continue), from.ReadIndex())
         {
             Name = from.ReadText(JournalLimits.TextBytesMax),
             Document = from.ReadIndex(),

@@ -8,6 +8,9 @@ internal static class JournalLimits
     /// <summary>The language level that has workflow methods.</summary>
     public const int Level = LanguageLevel.OfMethods;
 
+    /// <summary>The language level that has requests and continue-as-new.</summary>
+    public const int LevelOfChains = LanguageLevel.OfJobControl;
+
     /// <summary>The calls and waits of one run.</summary>
     public const int StepsMax = 50_000;
 
@@ -18,6 +21,8 @@ internal static class JournalLimits
     public const int DecisionBytesMax = 3 << 20;
 
     public const int StatusBytesMax = 32 << 10;
+
+    public const int ReplyBytesMax = 32 << 10;
 
     /// <summary>A name, a code, an event's ID or a place in the source.</summary>
     public const int TextBytesMax = 1_024;

@@ -34,9 +34,19 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
     private const int Fields = 11;
     private const int OwnBytes = 128;
 
+    private static readonly WireForm<StepRow> Form = new WireForm<StepRow>(Fields, WriteFields, ReadFields)
+        .Then(
+            0,
+            static row => row.Reply is not null,
+            static (ref to, row) => to.WriteOptional(row.Reply, ShownValue.Write),
+            static (ref from, row) => row with { Reply = from.ReadOptional(ShownValue.Read) });
+
     public ShownValue? Arguments { get; init; }
 
     public ShownValue? Result { get; init; }
+
+    /// <summary>The value with which the method has replied to a request. An error reply is in <see cref="Code"/>.</summary>
+    public ShownValue? Reply { get; init; }
 
     public string Code { get; init; } = "";
 
@@ -52,11 +62,15 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
 
     /// <summary>About what it takes in an answer.</summary>
     public int Size =>
-        OwnBytes + View.Name.Length + View.Source.Length + Code.Length + Message.Length + (Arguments?.Size ?? 0) + (Result?.Size ?? 0);
+        OwnBytes + View.Name.Length + View.Source.Length + Code.Length + Message.Length + (Arguments?.Size ?? 0) + (Result?.Size ?? 0)
+        + (Reply?.Size ?? 0);
 
-    public static void Write(ref MessagePackWriter writer, StepRow row)
+    public static void Write(ref MessagePackWriter writer, StepRow row) => Form.Write(ref writer, row, JournalLimits.Level);
+
+    public static StepRow Read(ref MessagePackReader reader) => Form.Read(ref reader);
+
+    private static void WriteFields(ref MessagePackWriter writer, StepRow row)
     {
-        writer.WriteArrayHeader(Fields);
         StepView.Write(ref writer, row.View);
         writer.Write((byte)row.Kind);
         writer.Write((byte)row.State);
@@ -70,9 +84,8 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
         writer.Write(row.DueMs);
     }
 
-    public static StepRow Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields,
-        static (ref from) => new StepRow(StepView.Read(ref from), (StepRowKind)from.ReadByte(), (StepRowState)from.ReadByte())
+    private static StepRow ReadFields(ref MessagePackReader from) =>
+        new(StepView.Read(ref from), (StepRowKind)from.ReadByte(), (StepRowState)from.ReadByte())
         {
             Arguments = from.ReadOptional(ShownValue.Read),
             Result = from.ReadOptional(ShownValue.Read),
@@ -82,7 +95,7 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
             StartedMs = from.ReadInt64(),
             FinishedMs = from.ReadInt64(),
             DueMs = from.ReadInt64(),
-        });
+        };
 }
 
 /// <summary>A value of so many bytes. Its <paramref name="Json"/> is empty if it is too large for a page.</summary>

@@ -50,7 +50,7 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
     public static WorkflowDefinition AsChildOf(TaskDefinition task, WorkflowDefinition body) =>
         Inherit(body, task.Scheduling.Priority) with { Group = new TaskGroup(GroupKind.Run) };
 
-    private static WorkflowDefinition Inherit(WorkflowDefinition body, Priority priority) =>
+    public static WorkflowDefinition Inherit(WorkflowDefinition body, Priority priority) =>
         body with { Tasks = [.. body.Tasks.Select(task => Inherit(task, priority))] };
 
     // The canonical form does not tell 'normal' from no priority.

@@ -37,7 +37,9 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
     {
         if (!cells.AwaitsParent || cells.AwaitedParent is not { Id: var parentId }) return;
         Forget(cells, parentId);
-        if (!cells.IsOpen || cells.Phase != WorkflowPhase.Active) return;
+
+        // A cancelled successor still starts, so that its code can clean up.
+        if (!cells.IsOpen || (cells.Phase != WorkflowPhase.Active && !cells.IsSuccessor)) return;
         if (loads.MustLoad(parentId.Place)) Load(cells.Id, parentId);
         else if (store.Find(parentId) is { Run: { } run } parent && parent.Submission!.Namespace == cells.Submission!.Namespace)
             FollowHeld(cells, parent, run.Outcome);
@@ -51,7 +53,7 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
 
     private void FollowHeld(WorkflowCells cells, WorkflowCells parent, WorkflowState outcome)
     {
-        if (outcome.IsTerminal() && outcome != WorkflowState.Succeeded && parent.SupersededBy is { } successor)
+        if (outcome.IsTerminal() && outcome != WorkflowState.Succeeded && !cells.IsSuccessor && parent.SupersededBy is { } successor)
         {
             Note(cells, successor, ParentState.Open);
             // A pause keeps cells that name each other in a circle from taking the node's whole time.

@@ -15,7 +15,7 @@ internal sealed class AnswerCheck(
 {
     public const string Invalid = "INVALID_DECISION";
     public const string TooLarge = "JOURNAL_TOO_LARGE";
-    public const string TooLargeRemedy = "Let the method end, and enqueue a new run from its last step.";
+    public const string TooLargeRemedy = "Use ContinueAs to continue in a new run.";
 
     private readonly Journal _journal = root.Method!.Journal;
     private readonly HashSet<int> _closed = [.. request.Inputs.Select(static input => input.Step)];
@@ -36,29 +36,58 @@ internal sealed class AnswerCheck(
             var where = command.Source.Length > 0 ? $" at {command.Source}" : "";
             if (command.OpensStep && command.Step > root.WithReserve(JournalLimits.StepsMax))
                 return new(TooLarge, $"The run would exceed {JournalLimits.StepsMax} calls and waits{where}. {TooLargeRemedy}", false);
-            if (FaultOf(command, isLast: at == answer.Commands.Count - 1) is { } fault)
+            if (command.Kind == CommandKind.Continue && root.Lineage is not null)
+                return new("INVALID_STEP", $"ContinueAs{where} is in a child workflow. Return, and let the parent call it again.", false);
+            if (FaultOf(command, following: answer.Commands.Count - 1 - at) is { } fault)
                 return new(Invalid, $"The {EnumName.Lower(command.Kind)}{where} {fault}.", false);
         }
 
         return null;
     }
 
-    private string? FaultOf(DecisionCommand command, bool isLast)
+    private string? FaultOf(DecisionCommand command, int following)
     {
         if (command.OpensStep && command.Step != _journal.Steps.Count + ++_opened) return $"must be step {_journal.Steps.Count + _opened}";
-        if (command.EndsRun && !isLast) return "must be the last command";
+        if (command.EndsRun && following > 0) return "must be the last command";
         if (command.Kind == CommandKind.Cancel) _closed.Add(command.Step);
-        var bytesMax = command.Kind == CommandKind.Status ? JournalLimits.StatusBytesMax : WorkflowLimits.ResultBytesMax;
+        var bytesMax = command.Kind switch
+        {
+            CommandKind.Status => JournalLimits.StatusBytesMax,
+            CommandKind.Reply => JournalLimits.ReplyBytesMax,
+            _ => WorkflowLimits.ResultBytesMax,
+        };
         return command.Kind switch
         {
             _ when command.Json.Length > bytesMax => $"has {command.Json.Length} bytes, and {bytesMax} are allowed: pass large data by reference",
             CommandKind.Call => FaultOfCall(command.Document),
             CommandKind.Wait => FaultOfWait(command),
             CommandKind.Return when command.Json.IsEmpty => "has no value",
-            CommandKind.Cancelled when !_journal.IsCancelled && request.Inputs.All(static input => input.Kind != InputKind.Cancelled) =>
+            CommandKind.Reply or CommandKind.Continue when store.System.Level.Value < JournalLimits.LevelOfChains =>
+                $"needs language level {JournalLimits.LevelOfChains}, of which this node has not heard yet",
+            CommandKind.Reply when command.Json.IsEmpty == (command.Code.Length == 0) => "must have either a value or an error code",
+            CommandKind.Reply when !HasEvent(command.Step) => $"names step {command.Step}, which has received no signal",
+            CommandKind.Continue when following != 1 || answer.Commands[^1].Kind != CommandKind.Return =>
+                "must directly precede the return",
+            CommandKind.Continue => FaultOfSuccessor(command.Document),
+            CommandKind.Cancelled when root.Phase == WorkflowPhase.Active && !_journal.IsCancelled
+                && request.Inputs.All(static input => input.Kind != InputKind.Cancelled) =>
                 "end is only for a run that was cancelled: throw TaskFailedException instead",
             _ => null,
         };
+    }
+
+    private bool HasEvent(int step) =>
+        _journal.FindStep(step)?.HasEvent == true || request.Inputs.Any(input => input.Kind == InputKind.Event && input.Step == step);
+
+    private string? FaultOfSuccessor(int document)
+    {
+        if (document >= _children.Length) return "has no document";
+        var body = store.Read(answer.Documents[document]);
+        store.Budget.Spend(CallBudget.OfEvaluation);
+        if (body is not { Kind: WorkflowKind.Method, Tasks: [{ Compensation: null }] }) return "must run one workflow method";
+        if (ReturnedChildren.WhyNot(root, root, root.Method!.Task, body) is { } why) return why;
+        _children[document] = StepDefinitions.OfSuccessor(root, body);
+        return store.Read(_children[document]) is null ? "has a document that cannot be run" : null;
     }
 
     private string? FaultOfWait(DecisionCommand wait)

@@ -93,6 +93,10 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
             return new(AnswerCheck.TooLarge, $"One decision exceeds {JournalLimits.DecisionBytesMax} bytes: start fewer calls at once.", false);
         if (answer is null)
             return new(AnswerCheck.Invalid, $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
+
+        // A stop that is stored before the final decision ends the whole chain, even if the method hasn't been told of it.
+        if (root.Phase != WorkflowPhase.Active && answer.Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }])
+            answer = answer with { Commands = [.. answer.Commands.SkipLast(2), new DecisionCommand(CommandKind.Cancelled)] };
         var check = new AnswerCheck(store, _definitions, root, request, answer);
         if (check.FindFault() is { } fault) return fault;
         var body = check.Stored.Encode();

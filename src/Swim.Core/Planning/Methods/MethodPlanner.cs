@@ -17,7 +17,8 @@ namespace Swim.Core.Planning.Methods;
 /// again, so a look takes one step. Design: docs/internals/workflow-methods.md.
 /// </summary>
 internal sealed class MethodPlanner(
-    ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Decisions decisions, Offers offers, Agenda agenda, TaskEnds ends)
+    ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Decisions decisions, Offers offers, Agenda agenda,
+    TaskEnds ends, Handovers handovers)
 {
     private const long ForkPauseMs = 5_000;
 
@@ -38,6 +39,7 @@ internal sealed class MethodPlanner(
         RunAttempt,
         RepeatAttempt,
         MarkWaiting,
+        HandOver,
         Finish,
     }
 
@@ -76,9 +78,19 @@ internal sealed class MethodPlanner(
 
     public void ReportLeftoverSignals(WorkflowCells ended)
     {
-        if (ended.EventCount == 0 || ended.Method!.Journal.Inbox is not { UnreceivedCount: > 0 } inbox) return;
-        var first = CellPayloads.Read(inbox.Unreceived.First(), EventValue.Read);
-        call.Outbox.Notify(new SignalsLeftOver(ended.Id, inbox.UnreceivedCount, first.Name));
+        if (ended.EventCount == 0 || ended.Method!.Journal is not { Inbox: { UnreceivedCount: > 0 } inbox } journal) return;
+        if (journal.Successor is not { } successor)
+        {
+            call.Outbox.Notify(new SignalsLeftOver(ended.Id, inbox.UnreceivedCount, NameOf(inbox.Unreceived.First())));
+            return;
+        }
+
+        // A signal with a misspelled name would be copied from run to run forever.
+        var awaited = journal.Steps.Where(static step => step.AwaitsEvent).Select(static wait => StableHash.Of(wait.Name)).ToHashSet();
+        var ignored = inbox.Unreceived.Where(cell => cell.Key.Subkey.C < ended.Created.Value && !awaited.Contains(cell.Key.Subkey.A));
+        if (ignored.ToList() is [var first, ..] all) call.Outbox.Notify(new SignalsPassedOver(successor, all.Count, NameOf(first)));
+
+        static string NameOf(Cell signal) => CellPayloads.Read(signal, EventValue.Read).Name;
     }
 
     /// <summary>The workflow has ended, or is gone.</summary>
@@ -131,8 +143,12 @@ internal sealed class MethodPlanner(
         if (root.HasLostKey || status?.State == TaskState.Succeeded) return NextAction.None;
         if (method.IsRetryPending || (root.IsForced && journal.End is null)) return NextAction.RewindOrCancel;
         var isUnstarted = journal.Decisions.Count == 0 && method.Chain.Head == journal.Tail;
-        return isUnstarted && !isStopped && !root.Run!.IsReady(method.Task) ? NextAction.None : NextAction.AdvanceSteps;
+        return isUnstarted && !EndsWithoutCode(root, method) && !root.Run!.IsReady(method.Task) ? NextAction.None : NextAction.AdvanceSteps;
     }
+
+    // A successor has the state of its chain, so it runs its code and can clean up, unless that code can't even start.
+    private static bool EndsWithoutCode(WorkflowCells root, MethodRun method) =>
+        method.Journal.Decisions.Count == 0 && root.Phase != WorkflowPhase.Active && (!root.IsSuccessor || method.Block is not null);
 
     // Starts and stops the children of steps, and takes a term if there is more to do. Returns the action that follows from that.
     private NextAction AdvanceSteps(WorkflowCells root, MethodRun method, TaskStatus? status)
@@ -140,10 +156,12 @@ internal sealed class MethodPlanner(
         var journal = method.Journal;
         var work = _children.Follow(root, journal);
         if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
-        var isDue = journal.End is null ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny : work.IsDone;
+        var mustHandOver = journal.Successor is not null && root.NextRun is null;
+        var isDue = journal.End is null ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny : work.IsDone || mustHandOver;
         if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;
-        if (journal.Decisions.Count == 0 && root.Phase != WorkflowPhase.Active) return NextAction.RewindOrCancel;
+        if (EndsWithoutCode(root, method)) return NextAction.RewindOrCancel;
         if (TakeLead(root, journal) is not { } lead) return NextAction.None;
+        if (mustHandOver) return NextAction.HandOver;
         if (journal.End is null && MethodStatuses.IsAsking(method, status))
         {
             var mustRepeat = status is not null && (IsOrphaned(lead, method, status) || _blocked.TryHasten(root, method, status));
@@ -176,6 +194,7 @@ internal sealed class MethodPlanner(
             case NextAction.RequestDecision: _statuses.Ask(root); break;
             case NextAction.RepeatAttempt: _statuses.Repeat(root, status!); break;
             case NextAction.MarkWaiting: _statuses.Wait(root); break;
+            case NextAction.HandOver when TakeLead(root, method.Journal) is { } lead: handovers.Advance(lead); break;
             case NextAction.Finish when method.Journal.End is { } end: _statuses.End(root, end); break;
         }
     }

@@ -14,6 +14,20 @@ internal sealed class StepDefinitions
 
     private readonly Dictionary<(ulong Hash, int Level, Priority Priority), (byte[] Document, byte[] Child)> _known = [];
 
+    /// <summary>Returns the definition of the run that <paramref name="run"/> continues as. It keeps the chain's settings.</summary>
+    public static byte[] OfSuccessor(WorkflowCells run, WorkflowDefinition body)
+    {
+        var chain = run.Definition!;
+        return CanonicalWorkflow.Write(ReturnedChildren.Inherit(body, run.Method!.Task.Scheduling.Priority) with
+        {
+            Level = Math.Max(body.Level, chain.Level),
+            Labels = chain.Labels,
+            Retention = chain.Retention,
+            Consistency = chain.Consistency,
+            Timeout = body.Timeout ?? chain.Timeout,
+        });
+    }
+
     /// <summary>The <paramref name="body"/> is what the document reads as.</summary>
     public byte[] Of(WorkflowCells run, byte[] document, WorkflowDefinition body)
     {

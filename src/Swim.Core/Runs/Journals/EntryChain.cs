@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
-using Swim.Core.Contract.Journals;
 
 namespace Swim.Core.Runs.Journals;
 
@@ -113,7 +112,7 @@ internal sealed class EntryChain
     }
 
     private bool HasActed(JournalEntry entry) =>
-        entry.IsDecision && StoredDecision.Of(_root, entry).Decision.Commands.Any(static one => one.Kind == CommandKind.Call || one.EndsRun);
+        entry.IsDecision && StoredDecision.Of(_root, entry).Decision.Commands.Any(static one => one.IsIrrevocable);
 
     private bool TryLink(Subkey key)
     {

@@ -6,7 +6,8 @@ namespace Swim.Core.Runs.Journals;
 /// <summary>The events of a run that its method has not received, and the waits for them. Names and IDs count by their hashes.</summary>
 internal sealed class EventInbox(WorkflowCells root)
 {
-    private readonly HashSet<(ulong Name, ulong Id)> _received = [];
+    // Each event has the number of the wait that was given it, or 0 if an operator has discarded it.
+    private readonly Dictionary<(ulong Name, ulong Id), int> _received = [];
     private readonly Dictionary<(ulong Name, ulong Id), ulong> _stamps = [];
     private readonly SortedDictionary<ulong, SortedSet<(ulong Stamp, ulong Id)>> _byName = [];
     private readonly Dictionary<ulong, Step> _waits = [];
@@ -19,6 +20,9 @@ internal sealed class EventInbox(WorkflowCells root)
     public long AheadMs { get; set; }
 
     public int UnreceivedCount => _stamps.Count;
+
+    /// <summary>Identifies the set of unreceived events.</summary>
+    public ulong UnreceivedHash { get; private set; }
 
     /// <summary>The events that are next in line come first, because one of them may be what blocks the run.</summary>
     public IEnumerable<Cell> Unreceived => Deliverable.Select(static next => next.Event)
@@ -35,7 +39,11 @@ internal sealed class EventInbox(WorkflowCells root)
 
     public bool HasEventFor(Step wait) => wait.AwaitsEvent && _met.ContainsKey(StableHash.Of(wait.Name));
 
-    public bool HasReceived(string name, string id) => _received.Contains((StableHash.Of(name), StableHash.Of(id)));
+    public bool HasReceived(string name, string id) => ReceiverOf(name, id) is not null;
+
+    /// <summary>Returns the number of the wait that was given the event, 0 if an operator has discarded it, and null otherwise.</summary>
+    public int? ReceiverOf(string name, string id) =>
+        _received.TryGetValue((StableHash.Of(name), StableHash.Of(id)), out var step) ? step : null;
 
     public bool IsPending(string name, string id) => _stamps.ContainsKey((StableHash.Of(name), StableHash.Of(id)));
 
@@ -45,24 +53,25 @@ internal sealed class EventInbox(WorkflowCells root)
     public void Add(Subkey key)
     {
         var (name, id, stamp) = key;
-        if (_received.Contains((name, id)) || (_stamps.TryGetValue((name, id), out var known) && known <= stamp)) return;
+        if (_received.ContainsKey((name, id)) || (_stamps.TryGetValue((name, id), out var known) && known <= stamp)) return;
         Remove(name, id);
         _stamps[(name, id)] = stamp;
+        UnreceivedHash ^= StableHash.Of(name, id);
         if (!_byName.TryGetValue(name, out var events)) _byName[name] = events = [];
         events.Add((stamp, id));
         Match(name);
     }
 
-    public void Receive(string name, string id)
+    public void Receive(string name, string id, int step)
     {
         var sent = (Name: StableHash.Of(name), Id: StableHash.Of(id));
-        _received.Add(sent);
+        _received.TryAdd(sent, step);
         Remove(sent.Name, sent.Id);
     }
 
-    public void Discard(string name, string id)
+    public void Discard(string name, string id, int step = 0)
     {
-        Receive(name, id);
+        Receive(name, id, step);
         Discarded.Add((name, id));
     }
 
@@ -85,6 +94,7 @@ internal sealed class EventInbox(WorkflowCells root)
     private void Remove(ulong name, ulong id)
     {
         if (!_stamps.Remove((name, id), out var stamp)) return;
+        UnreceivedHash ^= StableHash.Of(name, id);
         _byName[name].Remove((stamp, id));
         if (_byName[name].Count == 0) _byName.Remove(name);
         Match(name);

@@ -65,8 +65,8 @@ internal static class Forks
         from entry in branch
         where entry.IsDecision
         from command in StoredDecision.Of(run, entry).Decision.Commands
-        where command.Kind == CommandKind.Call || command.EndsRun
-        select command.EndsRun ? new BranchStep(0, Clip(MethodWords.Of(command)), "", null) : CallOf(run, entry, command);
+        where command.IsIrrevocable
+        select command.OpensStep ? CallOf(run, entry, command) : new BranchStep(0, Clip(MethodWords.Of(command)), "", null);
 
     private static BranchStep CallOf(WorkflowCells run, JournalEntry entry, DecisionCommand call) =>
         new(call.Step, Clip(call.Name), Clip(call.Source), entry.ChildOf(run.Id, run.Method!.Task.Index, call.Step));

@@ -49,8 +49,11 @@ internal sealed class Journal
     /// <summary>The generation of the run whose retry it has answered last, or 0.</summary>
     public int Generation { get; private set; }
 
-    /// <summary>The number of the last entry that has started a call, or 0. A retry continues from there.</summary>
+    /// <summary>The number of the last entry that has started a call or sent a reply, or 0. A retry continues from there.</summary>
     public int LastCallIn { get; private set; }
+
+    /// <summary>The number of the last entry that has a reply, or 0. Unlike <see cref="LastCallIn"/>, it can be the final one.</summary>
+    public int LastReplyIn { get; private set; }
 
     /// <summary>The number of the entry in which the method was told that its run is to end, or null.</summary>
     public int? CancelledIn { get; private set; }
@@ -89,6 +92,9 @@ internal sealed class Journal
     /// <summary>The command with which the method has ended, or null.</summary>
     public DecisionCommand? End { get; private set; }
 
+    /// <summary>The ID of the run that the method continues as, or null. It follows from the final decision alone.</summary>
+    public WorkflowId? Successor { get; private set; }
+
     /// <summary>What the planner has to do for the calls. It is null on other owners, and once another node may have planned.</summary>
     public CallWork? Work { get; set; }
 
@@ -98,6 +104,16 @@ internal sealed class Journal
 
     /// <summary>Returns how many decisions there are up to and including that one, or null if it is none of them.</summary>
     public int? PositionOf(ulong decision) => _positions.TryGetValue(decision, out var position) ? position : null;
+
+    /// <summary>Returns the reply to the event of a wait, or null.</summary>
+    public RequestReply? ReplyOf(int step)
+    {
+        if (FindStep(step) is not { RepliedIn: > 0 } wait) return null;
+        var commands = StoredDecision.Of(_root, _root.Method!.Chain.Firm[wait.RepliedIn - 1]).Decision.Commands;
+        return commands.FirstOrDefault(command => command.Kind == CommandKind.Reply && command.Step == step) is { } reply
+            ? new RequestReply(reply.Json, reply.Code, reply.Message)
+            : null;
+    }
 
     public void OnCell(in CellKey key)
     {
@@ -153,7 +169,9 @@ internal sealed class Journal
         foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) Stop(cancel.Step);
         foreach (var input in decision.Inputs) Apply(entry, input);
         for (var at = 0; at < decision.Commands.Count && End is null; at++) Apply(entry, decision.Commands[at], at);
-        if (End is null && decision.Commands.Any(static command => command.Kind == CommandKind.Call)) LastCallIn = entry.Number;
+        if (End is null && decision.Commands.Any(static command => command.IsIrrevocable)) LastCallIn = entry.Number;
+        if (_root.Lineage is null && decision.Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }])
+            Successor = entry.SuccessorOf(_root.Id);
     }
 
     private void Apply(JournalEntry entry, DecisionInput input)
@@ -162,8 +180,9 @@ internal sealed class Journal
         if (FindStep(input.Step) is not { } step) return;
 
         // A method discards an event by cancelling the wait in the decision that delivers it.
-        if (input.Kind == InputKind.Event && step.State == StepState.Stopped) Inbox.Discard(step.Name, input.EventId);
-        else if (input.Kind == InputKind.Event) Inbox.Receive(step.Name, input.EventId);
+        if (input.Kind == InputKind.Event && step.State == StepState.Stopped) Inbox.Discard(step.Name, input.EventId, step.Number);
+        else if (input.Kind == InputKind.Event) Inbox.Receive(step.Name, input.EventId, step.Number);
+        step.HasEvent |= input.Kind == InputKind.Event;
         if (step.State != StepState.Open) return;
         if (input.Kind == InputKind.Succeeded) step.Result = (entry, Blob.FingerprintOf(input.Json.Span));
         Close(step, input.Kind == InputKind.Failed ? StepState.Failed : StepState.Succeeded);
@@ -174,6 +193,10 @@ internal sealed class Journal
         if (command.OpensStep && command.Step == _steps.Count + 1) Open(StepOf(entry, command, index));
         if (command.Kind == CommandKind.Cancel) Stop(command.Step);
         if (command.Kind == CommandKind.Status) Status = command.Json;
+
+        // The first reply stands. Changed code may reply again, because a replay doesn't compare replies.
+        if (command.Kind == CommandKind.Reply && FindStep(command.Step) is { RepliedIn: 0 } wait)
+            wait.RepliedIn = LastReplyIn = entry.Number;
         if (!command.EndsRun) return;
         End = command;
         while (_open.Count > 0) Stop(_open.Min);

@@ -35,6 +35,8 @@ internal static class MethodRetry
         if (run.Method!.Chain.LacksFirmEntry) return Refuse("DECISION_LOST", $"One of its decisions is missing. {Anew}");
         if (run.Effects?.WhyBegun(run.SagaId) != StopCause.None) return RetryChoice.RolledBack;
         if (journal.End?.Kind == CommandKind.Return) return Refuse("NOTHING_TO_RETRY", "The method has returned.");
+        if (journal.LastReplyIn > journal.LastCallIn)
+            return Refuse("RETRY_TOO_LATE", $"{run.Method!.Task.Tool} replied to a request as it finished, which can't be undone. {Anew}");
         if (journal.CancelledIn <= journal.LastCallIn) return TooLate(run, "after it was told to stop");
         if (journal.FindStep(journal.End?.Step ?? 0) is { } fatal)
         {
@@ -61,7 +63,7 @@ internal static class MethodRetry
     public static RetryChoice ChoiceOf(WorkflowCells child) => new(child, new RetryCommand("", child.Id));
 
     private static Refused TooLate(WorkflowCells run, string when) =>
-        Refuse("RETRY_TOO_LATE", $"{run.Method!.Task.Tool} has made a call {when}, and cannot go back behind that. {Anew}");
+        Refuse("RETRY_TOO_LATE", $"{run.Method!.Task.Tool} has made a call or replied {when}, and cannot go back behind that. {Anew}");
 
     private static Refused Refuse(string code, string message) => new(RefusalReason.FailedPrecondition, code, message);
 }

@@ -43,6 +43,13 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     /// <summary>True once the method can receive nothing more. Its steps may still be stopping or compensating.</summary>
     public bool HasFinished => HasTaskEnded || (Journal.End is not null && !IsRetryPending);
 
+    /// <summary>True if the method has finished, but this node lacks the decision in which it did.</summary>
+    public bool LacksEnd =>
+        HasTaskEnded && Journal is { End: null } and ({ IsBehind: true } or { Decisions.Count: > 0 }) && !root.Root!.HasFork;
+
+    /// <summary>How far this node is with the successor, as the planner. It is null until the method continues.</summary>
+    public Handover? Handover { get; set; }
+
     /// <summary>True from a cancel or the run's timeout until the method has been told of it.</summary>
     public bool IsCancelPending => root.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, End: null } && !HasTaskEnded;
 
@@ -76,7 +83,7 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
         _journal?.OnCell(key);
         if (key.Kind == CellKind.ForcedCancel) Invalidate();
         return key.Kind is CellKind.Term or CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk or CellKind.Event
-            or CellKind.ForcedCancel;
+            or CellKind.ForcedCancel or CellKind.Successor;
     }
 
     public void OnChildEnded(int step)

@@ -58,7 +58,7 @@ internal static class MethodWords
     public static string? OfSize(Journal journal) => !IsLarge(journal)
         ? null
         : $"It has used {journal.Steps.Count} of {JournalLimits.StepsMax} steps and {journal.Bytes >> 20} of {JournalLimits.BytesMax >> 20} MiB "
-            + "of journal, and is blocked at either limit. Let the method end, and enqueue a new run from its last step.";
+            + "of journal, and is blocked at either limit. Use ContinueAs to continue in a new run.";
 
     public static bool IsLarge(Journal journal) =>
         journal.Steps.Count > JournalLimits.StepsMax / 2 || journal.Bytes > JournalLimits.BytesMax / 2;
@@ -84,6 +84,8 @@ internal static class MethodWords
         CommandKind.Wait => $"waits for {OfWait(command.Name, command.DeadlineMs)} as {PathOf(command.Step)}",
         CommandKind.Cancel => $"cancels {PathOf(command.Step)}",
         CommandKind.Status => "sets its status",
+        CommandKind.Reply => $"replies to {PathOf(command.Step)}{(command.Code.Length > 0 ? $" with {command.Code}" : "")}",
+        CommandKind.Continue => $"continues as {command.Name}",
         CommandKind.Return => "returns",
         CommandKind.Fail => $"fails with {command.Code}",
         _ => "ends as cancelled",

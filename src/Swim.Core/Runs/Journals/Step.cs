@@ -64,6 +64,12 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <summary>The entry in which the method has received the result of a call, and the fingerprint of that result.</summary>
     public (JournalEntry Entry, ulong Hash)? Result { get; set; }
 
+    /// <summary>True for a wait that was given an event, whether it has received or discarded that.</summary>
+    public bool HasEvent { get; set; }
+
+    /// <summary>The number of the entry that has the reply to its event, or 0.</summary>
+    public int RepliedIn { get; set; }
+
     public bool AwaitsEvent => Child is null && Name.Length > 0;
 
     public StepView View => new(Number, Name, Child, DeadlineMs, Source);

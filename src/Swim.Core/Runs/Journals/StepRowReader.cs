@@ -27,6 +27,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
             ? OfCall(step, run.Child(id))
             : new StepRow(step.View, step.AwaitsEvent ? StepRowKind.Event : StepRowKind.Delay, StepRowState.Waiting) { DueMs = step.DeadlineMs };
         if (step.State != StepState.Open) row = WithEnd(row, step, run.Method!.Chain.Firm[step.ClosedIn - 1]);
+        if (step.RepliedIn > 0) row = WithReply(row, step, run.Method!.Chain.Firm[step.RepliedIn - 1]);
         row = row with
         {
             StartedMs = TimeOf(step.OpenedBy),
@@ -90,6 +91,15 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
             { Kind: InputKind.Due } when step.AwaitsEvent => row with { State = StepRowState.TimedOut },
             var input => row with { State = StepRowState.Succeeded, Result = Show(input?.Json ?? default) },
         };
+    }
+
+    // A request that was rejected as unreadable has a cancelled wait, so its payload is taken from the decision here.
+    private StepRow WithReply(StepRow row, Step wait, JournalEntry entry)
+    {
+        var decision = DecisionOf(entry);
+        if (decision.Commands.FirstOrDefault(one => one.Kind == CommandKind.Reply && one.Step == wait.Number) is not { } reply) return row;
+        var payload = row.Result ?? Show(decision.Inputs.FirstOrDefault(input => input.Step == wait.Number)?.Json ?? default);
+        return row with { Result = payload, Reply = Show(reply.Json), Code = reply.Code, Message = reply.Message };
     }
 
     private static StepRow WithFailure(StepRow row, StepRowState state, TaskFailure failure) =>

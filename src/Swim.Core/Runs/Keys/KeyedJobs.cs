@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Runs.Keys;
 
@@ -30,7 +31,10 @@ internal static class KeyedJobs
     /// <summary>Returns the time of a stamp in the unit of <see cref="CallId"/>.</summary>
     public static long UnixUsOf(HlcTimestamp stamp) => stamp.PhysicalMs * CallId.UsPerMs;
 
-    private static int Compare(WorkflowCells one, WorkflowCells other) => (one.Call, one.Id).CompareTo((other.Call, other.Id));
+    private static int Compare(WorkflowCells one, WorkflowCells other) =>
+        (one.Call, one.RunNumber, one.Id).CompareTo((other.Call, other.RunNumber, other.Id));
+
+    private static CallId CallAt(HlcTimestamp stamp) => new(UnixUsOf(stamp), 0);
 
     extension(WorkflowCells cells)
     {
@@ -43,6 +47,25 @@ internal static class KeyedJobs
         /// <summary>Like its latest call, except that a job in a chain counts from the start of that chain.</summary>
         public CallId LatestRequest => CallId.Max(cells.Submission!.Terms?.Requested ?? default, cells.SkippedCall);
 
+        /// <summary>
+        /// The call that work inherits if it continues this workflow under the same key. One cancellation then stops all later rounds,
+        /// however late it arrives.
+        /// </summary>
+        public CallId InheritedRequest
+        {
+            get
+            {
+                // Once a retried job is stopped, its latest phase has the time of the stop instead of that of the retry.
+                if (cells is { Generation: > 0, Phase: not WorkflowPhase.Active })
+                    return CallId.Max(cells.LatestRequest, CallAt(cells.Created));
+                var start = CallId.Max(cells.LatestRequest, CallAt(cells.AskedWithoutCall));
+
+                // A timestamp is coarser than a call ID. A cancellation that has spared the job must spare its next round too.
+                var mark = CancelMark.Find(cells.Home!, cells.KeyPlace);
+                return mark is not null && !cells.IsCancelledBy(mark) ? CallId.Max(start, mark.Call) : start;
+            }
+        }
+
         private CallId SkippedCall =>
             cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
 
@@ -52,8 +75,8 @@ internal static class KeyedJobs
         public HlcTimestamp AskedWithoutCall =>
             cells.Generation > 0 ? cells.Entered!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
 
-        /// <inheritdoc cref="StartWatch.HasStarted"/>
-        public bool HasStarted => cells.Run?.Start.HasStarted == true;
+        /// <summary>True once it has begun its work. A successor counts as started, because its chain has.</summary>
+        public bool HasStarted => cells.IsSuccessor || cells.Run?.Start.HasStarted == true;
 
         /// <summary>
         /// True between two attempts, while nothing else of it runs. A saga is left out, since its end would start a rollback.

@@ -1,0 +1,28 @@
+using Swim.Client.Flows;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>The handler that a workflow method has registered for one signal name.</summary>
+internal abstract class SignalHandler(string name, SourceLine source)
+{
+    public string Name => name;
+
+    public SourceLine Source => source;
+
+    public bool IsRequest { get; init; }
+
+    /// <summary>Creates the step that waits for the next signal.</summary>
+    public abstract Step NewWait(DateTimeOffset? deadline, bool isPoll);
+
+    /// <summary>Runs the handler with the payload that one of its waits has received.</summary>
+    public abstract Task RunAsync(Step wait);
+}
+
+/// <inheritdoc/>
+internal sealed class SignalHandler<T>(SwimEvent<T> signal, SourceLine source, Func<T, Step, Task> handle)
+    : SignalHandler(signal.Name, source)
+{
+    public override Step NewWait(DateTimeOffset? deadline, bool isPoll) => Step<T>.OfSignal(signal, deadline, isPoll, Source, IsRequest);
+
+    public override Task RunAsync(Step wait) => handle(((Step<T>)wait).Task.Result, wait);
+}

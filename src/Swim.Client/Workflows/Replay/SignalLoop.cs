@@ -1,0 +1,161 @@
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Runs a method's signal handlers, one at a time, while the method waits for conditions.</summary>
+/// <remarks>
+/// The journal shows only ordinary waits, one for each handler. The planner delivers the oldest signal among the open waits, and only one
+/// signal per decision. All waits are cancelled while a handler awaits something, so later signals stay on the node in their order.
+/// Changing when waits are opened or cancelled would break the replay of stored runs.
+/// </remarks>
+internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
+{
+    private static readonly AsyncLocal<Step?> HandledSignal = new();
+
+    private readonly List<SignalHandler> _handlers = [];
+
+    // The pending conditions, oldest first.
+    private readonly List<Condition> _conditions = [];
+
+    // The open waits by the index of their handler. They all have the deadline of _earliest.
+    private readonly SortedDictionary<int, Step> _waits = [];
+    private Condition? _earliest;
+
+    // Takes the place of the waits if there are no handlers.
+    private Step? _timer;
+    private (Step Wait, Task Task)? _running;
+
+    /// <summary>The wait whose handler has started and not finished, or null.</summary>
+    public Step? Unfinished => _running is { Task.IsCompleted: false, Wait: var wait } ? wait : null;
+
+    /// <summary>True if the method may have changed something that <see cref="Advance"/> has yet to look at.</summary>
+    public bool HasWork { get; private set; }
+
+    public void Add(SignalHandler handler)
+    {
+        if (!scheduler.IsCalledByOwnCode()) return;
+        if (_handlers.Find(other => other.Name == handler.Name) is { } first) scheduler.Block(Blockage.SecondHandler(first, handler));
+        else _handlers.Add(handler);
+    }
+
+    public Task<bool> WaitUntil(Condition condition)
+    {
+        if (steps.Refusal<bool>(isCleanup: false, condition.Source, condition.Cancel) is { } refused) return refused;
+        if (_running is { Wait: var wait } && HandledSignal.Value == wait) scheduler.Block(Blockage.WaitInHandler(wait, condition.Source));
+        else if (_running is null && condition.IsMet()) return Task.FromResult(true);
+        _conditions.Add(condition);
+        HasWork = true;
+        return condition.End.Task;
+    }
+
+    /// <summary>The method has been given an input.</summary>
+    public void OnInput() => HasWork = _conditions.Count > 0;
+
+    /// <summary>Takes one step while the method's other code is idle. That code runs again before the next step.</summary>
+    public void Advance()
+    {
+        HasWork = false;
+        if (_conditions is not [var oldest, ..]) return;
+        if (oldest.Context is { } context) ExecutionContext.Run(context, _ => HasWork = TryAdvance(), null);
+        else HasWork = TryAdvance();
+    }
+
+    // Returns false if nothing can happen before the next input.
+    private bool TryAdvance()
+    {
+        if (_running is { Task: var handler })
+        {
+            if (!handler.IsCompleted)
+            {
+                CancelWaits();
+                return false;
+            }
+
+            _running = null;
+            if (!handler.IsCompletedSuccessfully) FailAll(handler);
+            return true;
+        }
+
+        if (TryStartHandler() || _conditions.Exists(TryEnd)) return true;
+        OpenWaits();
+        return false;
+    }
+
+    private bool TryStartHandler()
+    {
+        var (index, wait) = _waits.FirstOrDefault(static one => one.Value.Completion.IsCompletedSuccessfully);
+        if (wait is null) return false;
+        _waits.Remove(index);
+
+        // The handler counts as running from its first statement.
+        _running = (wait, Task.CompletedTask);
+        _running = (wait, RunAsync(_handlers[index], wait));
+        return true;
+    }
+
+    private static async Task RunAsync(SignalHandler handler, Step wait)
+    {
+        HandledSignal.Value = wait;
+        await handler.RunAsync(wait).ConfigureAwait(true);
+    }
+
+    private bool TryEnd(Condition condition)
+    {
+        var cause = condition.Cancel.IsCancellationRequested ? condition.Cancel : steps.Cancelled;
+        var hasExpired = ReferenceEquals(condition, _earliest)
+            && (_timer?.Completion.IsCompletedSuccessfully == true || _waits.Values.Any(static wait => wait.Completion.IsFaulted));
+        var end = cause.IsCancellationRequested ? Task.FromCanceled<bool>(cause) : Evaluate(condition);
+        if (end is { IsCompletedSuccessfully: true, Result: false } && !hasExpired) return false;
+
+        // The method may now wait for these signal names itself.
+        CancelWaits();
+        _conditions.RemoveAll(other => ReferenceEquals(other, condition));
+        condition.End.SetFromTask(end);
+        return true;
+    }
+
+    // Every waiter gets the exception, because the method may have abandoned some of them.
+    private void FailAll(Task handler)
+    {
+        CancelWaits();
+        var failed = _conditions.ToList();
+        _conditions.Clear();
+        foreach (var condition in failed)
+        {
+            if (handler.Exception is { } fault) condition.End.SetException(fault.InnerExceptions);
+            else condition.End.SetCanceled(steps.Cancelled.IsCancellationRequested ? steps.Cancelled : default);
+        }
+    }
+
+    private static Task<bool> Evaluate(Condition condition)
+    {
+        try
+        {
+            return Task.FromResult(condition.IsMet());
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            return Task.FromException<bool>(fault);
+        }
+    }
+
+    private void OpenWaits()
+    {
+        var earliest = _conditions.MinBy(static condition => condition.Deadline ?? DateTimeOffset.MaxValue)!;
+        if (!ReferenceEquals(earliest, _earliest) || (_timer is not null && _handlers.Count > 0)) CancelWaits();
+        _earliest = earliest;
+        if (_handlers.Count == 0)
+            _timer ??= steps.Listen(Step<NoResult>.OfDelay(earliest.Deadline ?? DateTimeOffset.MaxValue, earliest.Source));
+        for (var index = 0; index < _handlers.Count && !scheduler.IsHalted; index++)
+        {
+            if (!_waits.ContainsKey(index)) _waits[index] = steps.Listen(_handlers[index].NewWait(earliest.Deadline, earliest.IsPoll));
+        }
+    }
+
+    private void CancelWaits()
+    {
+        foreach (var wait in _waits.Values) steps.Cancel(wait, default);
+        if (_timer is not null) steps.Cancel(_timer, default);
+        _waits.Clear();
+        _timer = null;
+        _earliest = null;
+    }
+}

@@ -1,0 +1,128 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using Grpc.Core;
+using Swim.Client.Flows;
+using Swim.Client.Handlers.Lookup;
+using Swim.Client.Jobs;
+using Swim.Client.Signals;
+
+namespace Swim.Client.Workflows;
+
+/// <summary>Represents a workflow method that lives under one job key, and that starts when it is first used.</summary>
+/// <remarks>
+/// To get an entity, call <see cref="EntityCalls.Entity"/>. An entity is thread-safe. It lives once: after its workflow has finished
+/// without continuing, calls throw until the key expires. See docs/guide/entities.md.
+/// </remarks>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
+public sealed class SwimEntity
+{
+    private readonly SwimClient _client;
+    private readonly LambdaExpression _start;
+    private readonly JobOptions _options;
+    private readonly SignalTarget _signals;
+
+    internal SwimEntity(SwimClient client, LambdaExpression start, JobOptions options)
+    {
+        _client = client;
+        _start = start;
+        _options = options;
+        _signals = new SignalTarget(client, options.Namespace, FindRunAsync) { FollowsKey = true };
+    }
+
+    /// <summary>Gets the entity's job key.</summary>
+    public string Key => _options.Key!;
+
+    /// <summary>Starts the entity if necessary, and returns its newest run.</summary>
+    /// <param name="cancel">A token to cancel the call.</param>
+    /// <returns>A handle to the newest run, which has finished if the entity has.</returns>
+    /// <exception cref="ArgumentException">The entity's lambda doesn't call a workflow method, or its options are invalid.</exception>
+    /// <exception cref="SwimException">The cluster is unavailable or rejected the workflow.</exception>
+    public async Task<WorkflowHandle> StartAsync(CancellationToken cancel = default)
+    {
+        if (await _client.FindAsync(Key, _options.Namespace, cancel).ConfigureAwait(false) is { } newest) return newest;
+        var submission = JobCalls.Write(_client, _start, _options);
+        if (!_client.Handlers.Find(HandlerCall.Of((MethodCallExpression)_start.Body)).Task.IsWorkflow)
+            throw new ArgumentException($"{submission.Name} is a handler. An entity needs a method that is marked with [SwimWorkflow].");
+        return await submission.StartAsync(_client, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Starts the entity if necessary, and sends it a signal.</summary>
+    /// <typeparam name="T">The type of the signal's payload.</typeparam>
+    /// <param name="event">The signal to send.</param>
+    /// <param name="payload">The payload, which can have up to 32 KiB of JSON.</param>
+    /// <param name="eventId">
+    /// An ID that makes the call safe to repeat, or <see langword="null"/> to generate one. It prevents duplicates only within one
+    /// run of the entity.
+    /// </param>
+    /// <param name="cancel">A token to cancel the call.</param>
+    /// <returns>A task that completes when the signal is stored.</returns>
+    /// <exception cref="SwimException">The entity has finished, or the cluster is unavailable.</exception>
+    public Task SignalAsync<T>(SwimEvent<T> @event, T payload, string? eventId = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(@event);
+        var json = FlowRuns.PayloadOf(_client, payload);
+        return EndedIfDeletedAsync(_signals.SendAsync(@event.Name, json, SignalTarget.Checked(eventId), waitsForReply: false, cancel));
+    }
+
+    /// <summary>Starts the entity if necessary, sends it a request, and waits for the reply.</summary>
+    /// <typeparam name="TPayload">The type of the request's payload.</typeparam>
+    /// <typeparam name="TReply">The type of the reply.</typeparam>
+    /// <param name="request">The request to send.</param>
+    /// <param name="payload">The payload, which can have up to 32 KiB of JSON.</param>
+    /// <param name="eventId">
+    /// An ID that makes the call safe to repeat, or <see langword="null"/> to generate one. It prevents duplicates only within one
+    /// run of the entity.
+    /// </param>
+    /// <param name="cancel">A token to stop waiting. It doesn't withdraw the request.</param>
+    /// <returns>The handler's reply.</returns>
+    /// <exception cref="SwimRequestException">The workflow method replied with an error.</exception>
+    /// <exception cref="SwimException">
+    /// The workflow has finished, or the cluster was unavailable for <see cref="SwimClientOptions.FollowPatience"/>.
+    /// </exception>
+    public Task<TReply> AskAsync<TPayload, TReply>(
+        SwimRequest<TPayload, TReply> request, TPayload payload, string? eventId = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var json = _client.Json.ForHandlers.Write(payload, typeof(TPayload));
+        return EndedIfDeletedAsync(_signals.AskAsync<TReply>(request.Name, json, SignalTarget.Checked(eventId), cancel));
+    }
+
+    /// <summary>Starts the entity if necessary, sends it a request that has no payload, and waits for the reply.</summary>
+    /// <typeparam name="TReply">The type of the reply.</typeparam>
+    /// <param name="request">The request to send.</param>
+    /// <param name="eventId">
+    /// An ID that makes the call safe to repeat, or <see langword="null"/> to generate one. It prevents duplicates only within one
+    /// run of the entity.
+    /// </param>
+    /// <param name="cancel">A token to stop waiting. It doesn't withdraw the request.</param>
+    /// <returns>The handler's reply.</returns>
+    /// <exception cref="SwimRequestException">The workflow method replied with an error.</exception>
+    /// <exception cref="SwimException">
+    /// The workflow has finished, or the cluster was unavailable for <see cref="SwimClientOptions.FollowPatience"/>.
+    /// </exception>
+    public Task<TReply> AskAsync<TReply>(SwimRequest<TReply> request, string? eventId = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return EndedIfDeletedAsync(_signals.AskAsync<TReply>(request.Name, "", SignalTarget.Checked(eventId), cancel));
+    }
+
+    /// <summary>Returns the entity's job key.</summary>
+    /// <returns>The value of <see cref="Key"/>.</returns>
+    public override string ToString() => Key;
+
+    private async Task<string> FindRunAsync(CancellationToken cancel) => (await StartAsync(cancel).ConfigureAwait(false)).Id;
+
+    // A key stays taken for a while after its workflow is deleted. Callers shouldn't have to handle that as a separate case.
+    private async Task<T> EndedIfDeletedAsync<T>(Task<T> call)
+    {
+        try
+        {
+            return await call.ConfigureAwait(false);
+        }
+        catch (SwimException deleted) when (deleted.Code == CallFailure.Collected)
+        {
+            var message = $"The entity '{Key}' has finished and was deleted, but its key hasn't expired yet. Use another key.";
+            throw new SwimException(StatusCode.FailedPrecondition, SwimErrorCodes.WorkflowEnded, message, retryable: false, inner: deleted);
+        }
+    }
+}

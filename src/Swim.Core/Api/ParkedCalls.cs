@@ -1,0 +1,49 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Api;
+
+/// <summary>Holds the commands that wait for something to happen in a workflow method's run, such as a reply or a handover.</summary>
+internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
+{
+    private readonly WaitsByWorkflow<Parked> _waits = new();
+
+    public bool Has(WorkflowId run) => _waits.Of(run) is not null;
+
+    /// <summary>
+    /// Returns the reply of <paramref name="poll"/> if it has one now. Otherwise it returns null, polls again whenever the run changes,
+    /// and sends <paramref name="timeoutReply"/> once the wait is over.
+    /// </summary>
+    public Reply? Park(Origin asker, WorkflowCells run, TimeSpan wait, Func<WorkflowCells, Reply?> poll, Reply timeoutReply)
+    {
+        if (poll(run) is { } reply) return reply;
+        _waits.Add(run.Id, new Parked(asker, call.Now.After(wait), poll, timeoutReply));
+        return null;
+    }
+
+    /// <summary>Answers the calls that a change of the run, or the passing of time, has settled.</summary>
+    public void Review(WorkflowId id)
+    {
+        if (_waits.Of(id) is not { } waits || !call.MayTell(Buckets.BucketOf(id.Place))) return;
+        var run = store.Find(id) is { Definition: not null } found ? found : null;
+        using var holding = store.InHand.Take(new Subject(run?.RootId ?? id));
+        waits.RemoveAll(parked =>
+        {
+            var reply = run is null ? OwnerRefusals.NotOwner : parked.Poll(run);
+            if (call.Now.Ticks >= parked.Deadline) reply ??= parked.TimeoutReply;
+            parked.Asker.Answer(call, reply);
+            return reply is not null;
+        });
+        if (waits.Count == 0) _waits.Remove(id);
+    }
+
+    public void Tend()
+    {
+        if (_waits.Count == 0) return;
+        foreach (var run in _waits.All()) Review(run);
+    }
+
+    private sealed record Parked(Origin Asker, long Deadline, Func<WorkflowCells, Reply?> Poll, Reply TimeoutReply);
+}

@@ -1,0 +1,52 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Rejects a command for a run that has continued as a new one, and names the run at which to repeat it. A command that arrives during the
+/// handover waits for its end. Design: docs/internals/entities.md.
+/// </summary>
+internal sealed class Redirects(ReplicaCall call, CellStore store, ParkedCalls parked)
+{
+    /// <summary>Redirects a command that is safe to repeat to the newest run. If the run hasn't continued, it is served.</summary>
+    public Reply? RedirectOrServe(Origin asker, WorkflowCells run, Func<Reply?> serve)
+    {
+        if (run is not { Lineage: null, Method: { } method }) return serve();
+        if (run.NextRun is null && !run.IsOpen && run.Run!.Outcome != WorkflowState.Succeeded) return serve();
+        if (run.NextRun is null && method.Journal.Successor is null) return method.LacksEnd ? OwnerRefusals.NotYet : serve();
+        return AfterHandover(asker, run, static continued => To(continued.NewestRun));
+    }
+
+    /// <summary>Redirects a signal that a run has not received, and whose journal ends with the decision to continue.</summary>
+    public Reply? Redirect(Origin asker, WorkflowCells run, SignalCommand signal) =>
+        AfterHandover(asker, run, continued => RedirectOf(continued, signal));
+
+    /// <summary>Returns the rejection of such a signal, or null during the handover.</summary>
+    public Refused? RedirectOf(WorkflowCells run, SignalCommand signal) =>
+        To(run.NextRun is { } next && signal.MaySkipRuns && !MayHaveCopied(run, next, signal) ? run.NewestRun : run.NextRun);
+
+    private static Refused? To(SuccessorLink? link) => link is null ? null : new(
+        RefusalReason.FailedPrecondition, "WORKFLOW_ENDED",
+        $"This run has continued as a new run. Repeat the request with the ID {link.Id}.")
+    {
+        Successor = link.Id,
+    };
+
+    private Reply? AfterHandover(Origin asker, WorkflowCells run, Func<WorkflowCells, Reply?> redirect) =>
+        parked.Park(asker, run, call.Settings.AckTimeout, redirect, OwnerRefusals.NotYet);
+
+    // Skipping the run that received a copy would deliver the signal twice. This owner may lack the signal's cell, so it must prove that
+    // it has all that were copied: by their hash, or because it has everything that is as old as the handover.
+    private bool MayHaveCopied(WorkflowCells run, SuccessorLink next, SignalCommand signal)
+    {
+        var inbox = run.Method!.Journal.Inbox;
+        var isOld = run.Find(CellKind.Successor, SuccessorLink.Next)!.Timestamp < store.Writers.Horizon;
+        return inbox.IsPending(signal.Name, signal.EventId) || (inbox.UnreceivedHash != next.SignalsHash && !isOld);
+    }
+}

@@ -1,0 +1,105 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Planning;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Push;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Api;
+
+/// <summary>Serves signals and requests. A null reply follows later, once the signal is durable or the method has replied.</summary>
+internal sealed class SignalCalls(
+    ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, FirmChanges firm, ReplicationAcks acks,
+    ParkedCalls parked, Redirects redirects)
+{
+    private static readonly Refused NoMethod = new(
+        RefusalReason.FailedPrecondition, "NOT_A_METHOD", "Only a workflow method can reply. Send this signal without waiting.");
+
+    private static readonly Refused Unanswered = new(
+        RefusalReason.FailedPrecondition, "NO_REPLY",
+        "The workflow method received this request, and finished without replying. The request may have taken effect.");
+
+    private static readonly Refused Discarded = new(
+        RefusalReason.FailedPrecondition, "NO_REPLY", "This request was discarded, so the workflow method never handles it.");
+
+    public Reply? Serve(Origin asker, SignalCommand signal)
+    {
+        if (finder.Find(signal) is not { } cells) return finder.WhyUnknown(signal);
+        var run = FirmChanges.RunOf(cells);
+        if ((OwnerRefusals.WhyNotChange(call, cells) ?? WhyNot(cells.Mailbox!, signal) ?? firm.WhyNot(run)) is { } refusal) return refusal;
+        if (run is not null && !firm.KnowsWhetherEnded(run)) return firm.Confirm(asker, run, () => Serve(asker, signal));
+        return UnlessTooLate(asker, cells.Mailbox!, signal, () =>
+        {
+            if (run is null || !MayLoseKey(run)) return Store(asker, cells, run, signal);
+            firm.ClaimKey(run);
+            return firm.Confirm(asker, run, () => Serve(asker, signal));
+        });
+    }
+
+    // A rival that took the key would strand the signals that this run has acknowledged.
+    private static bool MayLoseKey(WorkflowCells run) =>
+        run is { Lineage: null, HasFirmEntry: false, HasReusableKey: false } && RunBriefs.ShownKeyOf(run.Submission!).Length > 0;
+
+    private static Refused? WhyNot(WorkflowCells mailbox, SignalCommand signal)
+    {
+        if (mailbox is { HasLostKey: true, SupersededBy: { } holder })
+        {
+            var message = $"This run never started, because workflow {holder} has the same key. Send the signal to that workflow.";
+            return new Refused(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", message) { Holder = holder };
+        }
+
+        return signal.IsRequest && mailbox.Method is null ? NoMethod : null;
+    }
+
+    // A journal holds only firm decisions, so every caller gets the same reply.
+    private static RequestReply? ReplyTo(WorkflowCells run, SignalCommand request)
+    {
+        var journal = run.Method!.Journal;
+        return journal.Inbox.ReceiverOf(request.Name, request.EventId) is { } wait ? journal.ReplyOf(wait) : null;
+    }
+
+    private Reply? Store(Origin asker, WorkflowCells cells, WorkflowCells? run, SignalCommand signal)
+    {
+        var mailbox = cells.Mailbox!;
+        var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
+        var isKnown = Signals.IsKnown(mailbox, sent) || mailbox.Method?.Journal.Inbox.HasReceived(sent.Name, sent.Id) == true;
+        if (!isKnown && Signals.TryStore(writes, mailbox, sent) is { } unstored) return unstored;
+        var wait = waits.For(asker, cells.Root!) with { Existing = isKnown };
+
+        // The method may finish while the signal is being confirmed, so the response is chosen afterward.
+        return firm.Await(asker, run, () => UnlessTooLate(asker, mailbox, signal, Respond), (mailbox, sent));
+
+        Reply? Respond()
+        {
+            if (!signal.IsRequest) return waits.Add(wait);
+            var stored = new Submitted(wait.Id, acks.LevelOf(cells.Bucket, wait.Writes), isKnown);
+            return parked.Park(asker, mailbox, signal.Wait, Poll, stored);
+
+            Reply? Poll(WorkflowCells changed) =>
+                ReplyTo(changed, signal) is { } reply ? stored with { Reply = reply } : WhyNoReply(changed, signal);
+        }
+    }
+
+    // A signal that a finished method hasn't received is rejected even if it is stored.
+    private Reply? UnlessTooLate(Origin asker, WorkflowCells mailbox, SignalCommand signal, Func<Reply?> serve)
+    {
+        if (mailbox.Method is not { HasFinished: true } method || method.Journal.Inbox.HasReceived(signal.Name, signal.EventId))
+            return serve();
+        if (method.LacksEnd) return OwnerRefusals.NotYet;
+        return method.Journal.Successor is null ? Signals.MethodEnded : redirects.Redirect(asker, mailbox, signal);
+    }
+
+    // Returns null while the method may still reply.
+    private Refused? WhyNoReply(WorkflowCells run, SignalCommand request)
+    {
+        var (method, journal) = (run.Method!, run.Method!.Journal);
+        var receiver = journal.Inbox.ReceiverOf(request.Name, request.EventId);
+        if (receiver is { } wait && journal.FindStep(wait)?.State is null or StepState.Stopped) return Discarded;
+        if (!method.HasFinished) return null;
+        if (method.LacksEnd) return OwnerRefusals.NotYet;
+        if (receiver is not null) return Unanswered;
+        return journal.Successor is null ? Signals.MethodEnded : redirects.RedirectOf(run, request);
+    }
+}

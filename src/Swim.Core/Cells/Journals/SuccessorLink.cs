@@ -1,0 +1,32 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells.Journals;
+
+/// <summary>Names a later run of a chain. It is written only after a quorum has that run and the signals that it inherits.</summary>
+/// <param name="Id">The later run.</param>
+/// <param name="Number">Its position in the chain, in which the first run has number 1. The higher number wins a merge.</param>
+/// <param name="SignalsHash">Identifies the signals that the next run has inherited. It is 0 in the link to the newest run.</param>
+internal sealed record SuccessorLink(WorkflowId Id, long Number, ulong SignalsHash = 0)
+{
+    private const int Fields = 3;
+
+    /// <summary>The key of the link to the next run, which every run has once it has continued.</summary>
+    public static Subkey Next => default;
+
+    /// <summary>The key of the link to the newest run, which only the first run has.</summary>
+    public static Subkey Newest => new(1);
+
+    public static SuccessorLink Of(Cell cell) => CellPayloads.Read(cell, Read);
+
+    public static SuccessorLink Read(ref MessagePackReader reader) =>
+        reader.ReadFields(Fields, static (ref from) => new SuccessorLink(from.ReadId(), from.ReadCount(), from.ReadUInt64()));
+
+    public byte[] Encode() => CellPayloads.Write((ref writer) =>
+    {
+        writer.WriteArrayHeader(Fields);
+        writer.WriteId(Id);
+        writer.Write(Number);
+        writer.Write(SignalsHash);
+    });
+}

@@ -1,0 +1,21 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract.Journals;
+
+/// <summary>A workflow method's reply to a request: a value in canonical JSON, or else an error code with a message.</summary>
+internal sealed record RequestReply(ReadOnlyMemory<byte> Json, string Code, string Message)
+{
+    private const int Fields = 3;
+
+    public static void Write(ref MessagePackWriter writer, RequestReply reply)
+    {
+        writer.WriteArrayHeader(Fields);
+        writer.Write(reply.Json.Span);
+        writer.Write(reply.Code);
+        writer.Write(reply.Message);
+    }
+
+    public static RequestReply Read(ref MessagePackReader reader) => reader.ReadFields(
+        Fields, static (ref from) => new RequestReply(from.ReadBinary(JournalLimits.ReplyBytesMax), from.ReadText(), from.ReadText()));
+}

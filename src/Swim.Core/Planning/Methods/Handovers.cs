@@ -1,0 +1,125 @@
+using Swim.Core.Agreement;
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Replication.Packs;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Keys;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>
+/// Hands a run over to its successor once the method's decision to continue is firm. It writes the successor, copies the unreceived
+/// signals, waits until a quorum has all of that, and then links the two runs. Design: docs/internals/entities.md.
+/// </summary>
+/// <remarks>A handover ignores the limits for new work. Otherwise a full node would stall every entity, and could seal none.</remarks>
+internal sealed class Handovers(CellStore store, RunWriter writes, Proposer proposer, Agenda agenda, PackLoads loads)
+{
+    /// <summary>Takes the next step. The open term guarantees that this node has every signal that was acknowledged.</summary>
+    public void Advance(Leadership lead)
+    {
+        var (run, method) = (lead.Root, lead.Root.Method!);
+        if (method.Handover?.Term != lead.Term) method.Handover = new Handover(lead.Term, method.Journal.Inbox);
+        var (handover, successorId) = (method.Handover!, method.Journal.Successor!.Value);
+        if (handover.IsWaiting || AwaitsHistory(run, handover, [successorId.Place, run.FirstRunId.Place])) return;
+        if (handover.IsConfirmed || run.Home!.Forgotten.Find(successorId) is not null)
+        {
+            Link(run, new SuccessorLink(successorId, run.RunNumber + 1), handover);
+            return;
+        }
+
+        if (store.Find(successorId)?.IsComplete != true) WriteSuccessor(run, successorId);
+        CopySignals(run, successorId, handover);
+        if (handover.Uncopied.Count > 0) agenda.Soon(run, method.Task.Index);
+        else if (store.Find(successorId) is { Method: not null } successor) Confirm(run.Id, successor, handover);
+        else agenda.Later(run.Id, Agenda.Timer);
+    }
+
+    // The successor is a continuation, so it starts when the old run has finished. The old run's state at that point doesn't matter,
+    // because a later cancellation is sent on to the successor.
+    private static JobTerms TermsOfSuccessor(WorkflowCells run)
+    {
+        var (terms, request) = (run.Submission!.Terms ?? new JobTerms(), run.InheritedRequest);
+        return new JobTerms
+        {
+            Policy = terms.Policy,
+            Call = terms.Call == default ? request : terms.Call,
+            ChainStart = request,
+            Headers = terms.Headers,
+            FailureHandler = terms.FailureHandler,
+            After = run.Id,
+            EvenIfFailed = true,
+            EvenIfCancelled = true,
+            FirstRun = run.FirstRunId,
+            RunNumber = run.RunNumber + 1,
+        };
+    }
+
+    private bool AwaitsHistory(WorkflowCells run, Handover handover, ulong[] places)
+    {
+        if (handover.IsHistoryUnreadable || !Array.Exists(places, loads.MustLoad)) return false;
+        handover.IsWaiting = true;
+        var id = run.Id;
+        if (loads.TryLoad(places, 0, OnRead)) return true;
+        handover.IsWaiting = false;
+        agenda.Later(id, Agenda.Timer);
+        return true;
+
+        void OnRead(bool isRead)
+        {
+            (handover.IsWaiting, handover.IsHistoryUnreadable) = (false, !isRead);
+            agenda.After(0, id, Agenda.Timer);
+        }
+    }
+
+    private void WriteSuccessor(WorkflowCells run, WorkflowId id)
+    {
+        var stored = StoredDecision.Of(run, run.Method!.Journal.Decisions[^1]);
+        var command = stored.Decision.Commands[^2];
+        if (stored.Documents.ElementAtOrDefault(command.Document) is not { } definition) return;
+        var submission = run.Submission!;
+        if (run.IsPaused) writes.Write(new CellKey(id, CellKind.Paused, default), run.Find(CellKind.Paused, default)!.PayloadBytes);
+        writes.WriteDefinition(new SubmitCommand(id, submission.Namespace, submission.Key, definition, command.Json, submission.Ack)
+        {
+            By = run.Submitter,
+            Terms = TermsOfSuccessor(run),
+        });
+        store.Budget.Spend(CallBudget.OfEvaluation + command.Json.Length);
+        agenda.Soon(id);
+    }
+
+    // A copy keeps its key, which holds the stamp that orders it. Existing copies are written again, because votes may not cover the
+    // writes of an earlier planner.
+    private void CopySignals(WorkflowCells run, WorkflowId successor, Handover handover)
+    {
+        while (!store.Budget.IsSpent && handover.Uncopied.TryDequeue(out var key))
+        {
+            var copy = EventValue.CopyOf(run.Find(CellKind.Event, key)!);
+            writes.Write(new CellKey(successor, CellKind.Event, key), copy);
+            store.Budget.Spend(CallBudget.OfItem + copy.Length);
+        }
+    }
+
+    private void Confirm(WorkflowId run, WorkflowCells successor, Handover handover)
+    {
+        handover.IsWaiting = true;
+        proposer.Confirm(successor, isFirm =>
+        {
+            (handover.IsWaiting, handover.IsConfirmed) = (false, isFirm);
+            if (isFirm) agenda.After(0, run, Agenda.Timer);
+            else agenda.Later(run, Agenda.Timer);
+        });
+    }
+
+    // The link to the next run completes the handover, so it is written last.
+    private void Link(WorkflowCells run, SuccessorLink link, Handover handover)
+    {
+        if (store.Find(run.FirstRunId) is { Submission: not null } first && !loads.MustLoad(first.Id.Place))
+            writes.Write(new CellKey(first.Id, CellKind.Successor, SuccessorLink.Newest), link.Encode());
+        var next = link with { SignalsHash = handover.SignalsHash };
+        writes.Write(new CellKey(run.Id, CellKind.Successor, SuccessorLink.Next), next.Encode());
+        run.Method!.Handover = null;
+    }
+}

@@ -1,0 +1,52 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Keys;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>
+/// Relates the runs of a chain, in which each run of a workflow method has continued as the next. Design: docs/internals/entities.md.
+/// </summary>
+internal static class RunChains
+{
+    extension(WorkflowCells run)
+    {
+        /// <summary>Gets the ID of the chain's first run. That is the workflow's own ID unless it is a successor.</summary>
+        public WorkflowId FirstRunId => (run.IsSuccessor ? run.Submission!.Terms?.FirstRun : null) ?? run.Id;
+
+        /// <summary>Gets the run's position in its chain, starting at 1.</summary>
+        public long RunNumber => (run.IsSuccessor ? run.Submission!.Terms?.RunNumber : null) ?? 1;
+
+        /// <summary>Gets the link to the next run, or null until the handover to that run is complete.</summary>
+        public SuccessorLink? NextRun => run.Link(SuccessorLink.Next);
+
+        /// <summary>Gets the latest run of the chain that this node can name without a history file, or null if that is this run.</summary>
+        public SuccessorLink? NewestRun => new[] { run.NextRun, run.Link(SuccessorLink.Newest), run.OpenSuccessor }
+            .OfType<SuccessorLink>().MaxBy(static link => link.Number);
+
+        /// <summary>Gets the latest successor of the run that is open and has been released, or null.</summary>
+        public SuccessorLink? OpenSuccessor => run.NextRun is null ? null : run.OthersOfKey()
+            .Where(other => other.FirstRunId == run.FirstRunId && other.RunNumber > run.RunNumber && !other.AwaitsParent)
+            .Select(static other => new SuccessorLink(other.Id, other.RunNumber)).LastOrDefault();
+
+        /// <summary>
+        /// Gets the newest run if this is the first run of a chain, and the newest may still exist. The first run holds the key, so
+        /// deleting it earlier would let a second chain start.
+        /// </summary>
+        public WorkflowId? OutlivingRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.Home is { } bucket
+            && bucket.Forgotten.Find(newest) is null && (bucket.Find(newest) is not null || bucket.MustLoad(newest.Place))
+                ? newest
+                : null;
+
+        /// <summary>Gets what a view shows of the chain, or null if the run has neither a predecessor nor a successor.</summary>
+        public RunChain? ChainView => run.IsSuccessor || run.NextRun is not null
+            ? new RunChain(
+                run.RunNumber, run.FirstRunId, run.IsSuccessor ? run.Submission!.Terms?.After : null, run.NextRun?.Id,
+                run.NewestRun?.Id ?? run.Id)
+            : null;
+
+        private SuccessorLink? Link(Subkey key) => run.Find(CellKind.Successor, key) is { } cell ? SuccessorLink.Of(cell) : null;
+    }
+}

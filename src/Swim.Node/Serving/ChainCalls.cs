@@ -1,0 +1,63 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Node.Calls;
+
+namespace Swim.Node.Serving;
+
+/// <summary>Repeats a command at the successors of a run that has continued as a new one. Design: docs/internals/entities.md.</summary>
+internal sealed class ChainCalls(IApiNode node, CoreCalls core)
+{
+    // Past this limit, the caller gets the error that names the next run.
+    private const int RunsMax = 100;
+
+    // Each finished run may have to be read from a history file.
+    private const int RunsCheckedMax = 32;
+
+    /// <summary>Sends a command that is safe to repeat, such as a cancellation, to the newest run.</summary>
+    public async Task<T> AskAsync<T>(WorkflowCommand command, ServerCallContext context)
+        where T : Reply
+    {
+        for (var runs = 1; ; runs++)
+        {
+            try
+            {
+                return await core.AskAsync<T>(command, context).ConfigureAwait(false);
+            }
+            catch (RpcException ended) when (runs < RunsMax && ApiErrors.SuccessorOf(ended) is { } successor)
+            {
+                command = command with { Id = successor };
+            }
+        }
+    }
+
+    /// <summary>Sends a signal, and returns the run that took it.</summary>
+    /// <remarks>
+    /// If the caller chose the event ID, an earlier call may have delivered the signal to any of the later runs. So they are asked in
+    /// turn, unless they are too many or have been deleted.
+    /// </remarks>
+    public async Task<(WorkflowId Run, Submitted Stored)> SignalAsync(SignalCommand signal, bool callerFollows, ServerCallContext context)
+    {
+        var deadlineMs = node.NowMs + (long)signal.Wait.TotalMilliseconds;
+        WorkflowId? previous = null;
+        for (var runs = 1; ; runs++)
+        {
+            try
+            {
+                return (signal.Id, await core.AskAsync<Submitted>(signal, context, signal.Wait).ConfigureAwait(false));
+            }
+            catch (RpcException ended) when (!callerFollows && runs < RunsMax && ApiErrors.SuccessorOf(ended) is { } successor)
+            {
+                previous = signal.Id;
+                signal = signal with { Id = successor, MaySkipRuns = signal.MaySkipRuns || runs >= RunsCheckedMax };
+            }
+            catch (RpcException deleted) when (deleted.StatusCode == StatusCode.NotFound && previous is not null && !signal.MaySkipRuns)
+            {
+                signal = signal with { Id = previous.Value, MaySkipRuns = true };
+            }
+
+            var leftMs = Math.Clamp(deadlineMs - node.NowMs, 1, SignalCommand.WaitMsMax);
+            if (signal.IsRequest) signal = signal with { Wait = TimeSpan.FromMilliseconds(leftMs) };
+        }
+    }
+}
