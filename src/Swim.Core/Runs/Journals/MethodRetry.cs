@@ -62,8 +62,12 @@ internal static class MethodRetry
 
     public static RetryChoice ChoiceOf(WorkflowCells child) => new(child, new RetryCommand("", child.Id));
 
-    private static Refused TooLate(WorkflowCells run, string when) =>
-        Refuse("RETRY_TOO_LATE", $"{run.Method!.Task.Tool} has made a call or replied {when}, and cannot go back behind that. {Anew}");
+    private static Refused TooLate(WorkflowCells run, string when)
+    {
+        var journal = run.Method!.Journal;
+        var act = journal.LastReplyIn == journal.LastCallIn ? "replied to a request" : "made a call";
+        return Refuse("RETRY_TOO_LATE", $"{run.Method!.Task.Tool} has {act} {when}, and cannot go back behind that. {Anew}");
+    }
 
     private static Refused Refuse(string code, string message) => new(RefusalReason.FailedPrecondition, code, message);
 }
