@@ -37,6 +37,9 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
     /// <inheritdoc cref="Decision.Needs"/>
     public int Needs { get; init; }
 
+    /// <summary>True if the method ends its run in order to continue as a new one.</summary>
+    public bool Continues => Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }];
+
     public static bool IsIn(ReadOnlyMemory<byte> output) => output.Span is [Mark, ..];
 
     /// <summary>Reads the output of an attempt. Returns null for anything that <see cref="Encode"/> has not written.</summary>

@@ -1,6 +1,7 @@
 using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
+using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Credits;
@@ -47,7 +48,8 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         root.Run!.Touch(attempt.Task);
         var answer = DecisionAnswer.Decode(ended.Outcome.Output);
         if (method.Asked is { } asked && asked.Attempt == attempt && !MissesEvent(method.Journal, asked.Request, answer)
-            && proposer.FindOpen(root) is { TailSerial: null } lead && lead.Term == asked.Term)
+            && !TryOvertakeWithCancel(method, attempt, answer) && proposer.FindOpen(root) is { TailSerial: null } lead
+            && lead.Term == asked.Term)
         {
             method.Asked = null;
             var fault = TryAppend(lead, asked.Request, answer, ended.Outcome.Output.Length);
@@ -84,6 +86,15 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         answer?.Commands is [.., { EndsRun: true }] && request.Inputs.Any(input =>
             input.Kind == InputKind.Due && journal.FindStep(input.Step) is { } wait && journal.Inbox.HasEventFor(wait));
 
+    // The method wants to continue, but its run was cancelled first. It is asked again with only the cancellation, so that it can clean up.
+    private static bool TryOvertakeWithCancel(MethodRun method, AttemptId attempt, DecisionAnswer? answer)
+    {
+        if (answer?.Continues != true || !method.IsCancelPending || method.Journal.Decisions.Count == 0) return false;
+        if (method.CancelBlockedIn == attempt.Generation) return false;
+        method.CancelBlockedIn = attempt.Generation;
+        return true;
+    }
+
     private ulong IdOf(ulong token) => Math.Max(1, StableHash.Of(token, call.Self.Value));
 
     private TaskFailure? TryAppend(Leadership lead, DecisionRequest request, DecisionAnswer? answer, int bytes)
@@ -94,8 +105,8 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         if (answer is null)
             return new(AnswerCheck.Invalid, $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
 
-        // A stop that is stored before the final decision ends the whole chain, even if the method hasn't been told of it.
-        if (root.Phase != WorkflowPhase.Active && answer.Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }])
+        // A stop that is stored before the final decision ends the whole chain, even if the method ignores it.
+        if (root.Phase != WorkflowPhase.Active && answer.Continues)
             answer = answer with { Commands = [.. answer.Commands.SkipLast(2), new DecisionCommand(CommandKind.Cancelled)] };
         var check = new AnswerCheck(store, _definitions, root, request, answer);
         if (check.FindFault() is { } fault) return fault;

@@ -59,7 +59,7 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     /// <summary>The generation of the task in which this node has last stored a decision.</summary>
     public int? DecidedIn { get; set; }
 
-    /// <summary>The generation in which this node has found the run blocked while a cancel was pending.</summary>
+    /// <summary>The generation in which this node has found the run blocked, or about to continue, while a cancel was pending.</summary>
     public int? CancelBlockedIn { get; set; }
 
     /// <summary>True once this node has had the called workflows of all branches looked at, after a fork was settled.</summary>

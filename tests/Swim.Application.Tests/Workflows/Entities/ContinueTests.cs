@@ -76,7 +76,7 @@ public sealed class ContinueTests
     }
 
     [Fact]
-    public async Task A_cancellation_that_the_method_has_not_seen_yet_ends_the_chain()
+    public async Task A_cancellation_overtakes_the_signal_that_would_make_the_method_continue()
     {
         await using var cluster = StartCluster();
         var first = await Of(cluster.Client, signalsPerRun: 1).StartAsync();
@@ -89,6 +89,8 @@ public sealed class ContinueTests
 
         var run = await (await cluster.Client.FindAsync("ledger"))!.StatusAsync();
         Assert.Equal((first.Id, WorkflowState.Cancelled), (run.WorkflowId, run.State));
+        Assert.Equal(["cancelled with "], cluster.Effects().Done);
+        Assert.Equal(1, (await cluster.Client.GetStatusAsync(new() { WorkflowId = first.Id })).UnreceivedEventCount);
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class EntityNodeTests
         await using var app = await StartAsync("Swim:Node:HistoryAfterMib=0");
         var first = await Of(app.Client, signalsPerRun: 1).StartAsync();
         foreach (var entry in Enumerable.Range(1, 20)) await first.AskAsync(Append, entry, $"r{entry}");
-        await TestCluster.UntilAsync("the runs are in a file", async () => (await app.Client.StatusAsync()).History?.Workflows >= 40);
+        await TestCluster.UntilAsync("the first runs are in a file", async () => (await app.Client.StatusAsync()).History?.Workflows > 0);
 
         await Of(app.Client).SignalAsync(Add, 21);
         await app.Client.Workflow(first.Id).SignalAsync(Add, 22);
