@@ -1,47 +1,33 @@
 namespace Recipes;
 
-/// <summary>Keeps a cart until it is ordered, or left alone for a week. Signals change it, and the status shows it.</summary>
+/// <summary>Keeps a cart until it is ordered or a week has passed.</summary>
 internal sealed class Cart(WorkflowContext wf)
 {
-    // Signals of one name arrive in order, so a checkout never overtakes a change.
-    public static readonly SwimEvent<CartChange?> Changed = new("changed");
-
-    // These keep the status within its 32 KiB.
-    private const int ItemsMax = 100;
-    private const int NameLengthMax = 40;
-
-    private readonly SortedDictionary<string, int> _items = new(StringComparer.Ordinal);
+    public static readonly SwimEvent<string> Added = new("added");
+    public static readonly SwimRequest<List<string>> Items = new("items");
+    public static readonly SwimRequest<string, string> Checkout = new("checkout");
 
     [SwimWorkflow("cart")]
-    public async Task<string> RunAsync(string customer)
+    public async Task RunAsync(List<string> items)
     {
-        while (await wf.TryWaitForAsync(Changed, TimeSpan.FromDays(7)) is (true, var change))
-        {
-            if (change is { Item.Length: > 0 and <= NameLengthMax }) Set(change.Item, change.Count);
-            wf.SetStatus(_items);
-            if (change is { Checkout: true } && _items.Count > 0) return await wf.CallAsync((Till t) => t.Order(customer, _items));
-        }
+        string? receipt = null;
+        wf.On(Added, items.Add);
+        wf.On(Items, () => items);
+        wf.On(Checkout, async card => receipt = await wf.CallAsync((Till t) => t.Order(card, items)));
 
-        return "abandoned";
-    }
-
-    private void Set(string item, int count)
-    {
-        _items.Remove(item);
-        if (count > 0 && _items.Count < ItemsMax) _items.Add(item, count);
+        var inTime = await wf.WaitUntilAsync(() => receipt is not null || wf.IsLong, TimeSpan.FromDays(7));
+        if (inTime && receipt is null) wf.ContinueAs((Cart c) => c.RunAsync(items));
     }
 }
-
-/// <summary>Sets the count of an item, or orders the cart.</summary>
-internal sealed record CartChange(string? Item = null, int Count = 0, bool Checkout = false);
 
 internal sealed class Till(Outside outside)
 {
     [SwimTask("till:order")]
-    public string Order(string customer, SortedDictionary<string, int> items, TaskContext task = null!)
+    public string Order(string card, List<string> items, TaskContext task = null!)
     {
-        outside.DoOnce(task, $"{customer} ordered {string.Join(", ", items.Select(item => $"{item.Value} {item.Key}"))}");
-        return "ordered";
+        if (card == "declined") throw new TaskFailedException("DECLINED", "The card was declined.") { Retryable = false };
+        outside.DoOnce(task, $"Ordered {string.Join(", ", items)}");
+        return $"{items.Count} items paid";
     }
 }
 
@@ -51,16 +37,10 @@ internal sealed class CartRecipe : IRecipe
 
     public async Task RunAsync(SwimClient swim, Outside outside)
     {
-        var cart = await swim.EnqueueAsync<Cart>(c => c.RunAsync("Ada"), new() { Key = "cart-17" });
-        await cart.SignalAsync(Cart.Changed, new CartChange("tea", 2));
-        await cart.SignalAsync(Cart.Changed, new CartChange("cake", 1));
-
-        // A signal is acknowledged when it is stored, and the status follows.
-        Dictionary<string, int>? items;
-        while ((items = await cart.StatusAsync<Dictionary<string, int>>()) is not { Count: 2 }) await Task.Delay(50);
-        outside.Say($"In the cart: {string.Join(", ", items.Keys)}");
-
-        await cart.SignalAsync(Cart.Changed, new CartChange(Checkout: true));
-        await cart.ResultAsync();
+        var cart = swim.Entity("cart-17", (Cart c) => c.RunAsync(new()));
+        await cart.SignalAsync(Cart.Added, "tea");
+        await cart.SignalAsync(Cart.Added, "cake");
+        outside.Say($"In the cart: {string.Join(", ", await cart.AskAsync(Cart.Items))}");
+        outside.Say(await cart.AskAsync(Cart.Checkout, "4242"));
     }
 }

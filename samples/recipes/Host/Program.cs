@@ -9,6 +9,8 @@ internal static class Program
         ["subscription"] = new SubscriptionRecipe(),
         ["timer"] = new TimerRecipe(),
         ["cart"] = new CartRecipe(),
+        ["chat"] = new ChatRecipe(),
+        ["mutex"] = new MutexRecipe(),
         ["fan-out"] = new FanOutRecipe(),
         ["agent"] = new AgentRecipe(),
     };

@@ -1,4 +1,5 @@
 using Recipes;
+using Swim.Client.Workflows;
 
 namespace Swim.Application.Tests.Samples;
 
@@ -46,18 +47,18 @@ public sealed class RecipeTests
     }
 
     [Fact]
-    public async Task A_subscription_renews_once_despite_a_crash_and_ends_when_the_customer_has_left()
+    public async Task A_subscription_charges_each_month_once_despite_a_crash_and_ends_when_it_is_cancelled()
     {
         await using var cluster = Start(new SubscriptionRecipe());
         var start = cluster.Time.GetUtcNow().AddMonths(-11);
-        cluster.KillAfter("billing:renew");
-        await cluster.Client.EnqueueAsync<Subscription>(s => s.RunAsync("Ada", start, 0));
+        cluster.KillAfter("billing:charge");
+        await cluster.Client.EnqueueAsync<Subscription>(s => s.RunAsync("Ada", start, 0), new() { Key = "Ada" });
 
         await cluster.AdvanceAsync(TimeSpan.FromDays(32));
-        _outside.Say("Ada has left");
+        await cluster.Client.CancelByKeyAsync("Ada");
         await cluster.AdvanceAsync(TimeSpan.FromDays(31));
 
-        Assert.Equal([.. Enumerable.Range(1, 13).Select(static month => $"Charged Ada for month {month}"), "Ada has left"], _outside.Lines);
+        Assert.Equal(Enumerable.Range(1, 13).Select(static month => $"Charged Ada for month {month}"), _outside.Lines);
     }
 
     [Fact]
@@ -93,35 +94,66 @@ public sealed class RecipeTests
     }
 
     [Fact]
-    public async Task A_cart_shows_its_items_ignores_nonsense_and_is_ordered_after_a_crash()
+    public async Task A_cart_survives_a_crash_and_a_declined_card()
     {
         await using var cluster = Start(new CartRecipe());
-        var cart = await cluster.Client.EnqueueAsync<Cart>(c => c.RunAsync("Ada"));
-        CartChange?[] changes = [new(Checkout: true), new("Tea", 2), new("jam", 1), null, new(new string('x', 41), 1), new("jam", 0)];
-
-        foreach (var change in changes) await cart.SignalAsync(Cart.Changed, change);
+        var cart = cluster.Client.Entity("cart", (Cart c) => c.RunAsync(new()));
+        await cart.SignalAsync(Cart.Added, "tea");
         await cluster.RestartAsync();
-        Assert.Equal(new() { ["Tea"] = 2 }, await cart.StatusAsync<Dictionary<string, int>>());
-        await cart.SignalAsync(Cart.Changed, new CartChange("Tea", 3));
-        await cart.SignalAsync(Cart.Changed, new CartChange(Checkout: true));
 
-        Assert.Equal("ordered", await cart.ResultAsync<string>());
-        Assert.Equal(["Ada ordered 3 Tea"], _outside.Lines);
+        var declined = await Assert.ThrowsAsync<SwimRequestException>(() => cart.AskAsync(Cart.Checkout, "declined"));
+        await cart.SignalAsync(Cart.Added, "jam");
+
+        Assert.Equal("DECLINED", declined.Code);
+        Assert.Equal(["tea", "jam"], await cart.AskAsync(Cart.Items));
+        Assert.Equal("2 items paid", await cart.AskAsync(Cart.Checkout, "4242"));
+        Assert.Equal(["Ordered tea, jam"], _outside.Lines);
     }
 
     [Fact]
-    public async Task A_cart_is_abandoned_a_week_after_its_last_change()
+    public async Task A_cart_is_abandoned_after_a_week()
     {
         await using var cluster = Start(new CartRecipe());
-        var cart = await cluster.Client.EnqueueAsync<Cart>(c => c.RunAsync("Ada"));
+        var cart = cluster.Client.Entity("cart", (Cart c) => c.RunAsync(new()));
+        await cart.SignalAsync(Cart.Added, "tea");
 
-        await cluster.AdvanceAsync(TimeSpan.FromDays(3));
-        await cart.SignalAsync(Cart.Changed, new CartChange("tea", 1));
         await cluster.AdvanceAsync(TimeSpan.FromDays(6));
-        Assert.Equal(WorkflowState.Running, (await cart.StatusAsync()).State);
+        Assert.Equal(["tea"], await cart.AskAsync(Cart.Items));
         await cluster.AdvanceAsync(TimeSpan.FromDays(1));
 
-        Assert.Equal("abandoned", await cart.ResultAsync<string>());
+        Assert.Equal(SwimErrorCodes.WorkflowEnded, (await Assert.ThrowsAsync<SwimException>(() => cart.AskAsync(Cart.Items))).Code);
+    }
+
+    [Fact]
+    public async Task A_long_chat_continues_with_a_summary()
+    {
+        await using var cluster = Start(new ChatRecipe());
+        var chat = cluster.Client.Entity("chat", (Chat c) => c.RunAsync(new()));
+        var answers = new List<string>();
+
+        foreach (var turn in Enumerable.Range(0, (Chat.MessagesMax / 2) + 1)) answers.Add(await chat.AskAsync(Chat.Say, $"message {turn}"));
+
+        Assert.Equal(["We began with: message 0", "We began with: a summary of 20 messages"], answers[^2..]);
+    }
+
+    [Fact]
+    public async Task A_lease_passes_to_the_next_caller_when_it_is_released_or_expires()
+    {
+        await using var cluster = Start(new MutexRecipe());
+        var lease = await cluster.Client.Entity("printer", (Lease l) => l.RunAsync(0)).StartAsync();
+        Assert.Equal(1, await lease.AskAsync(Lease.Acquire));
+        foreach (var caller in new[] { "second", "third" })
+            await cluster.Client.SignalAsync(new() { WorkflowId = lease.Id, Name = Lease.Acquire.Name, EventId = caller });
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(6));
+        Assert.Equal(2, await lease.AskAsync(Lease.Acquire, "second"));
+        await lease.SignalAsync(Lease.Release, 1);
+        await cluster.SettleAsync();
+        var waiting = (await cluster.Client.GetStatusAsync(new() { WorkflowId = lease.Id })).UnreceivedEvents;
+        Assert.Equal("third", Assert.Single(waiting).EventId);
+        await lease.SignalAsync(Lease.Release, 2);
+
+        Assert.Equal(3, await lease.AskAsync(Lease.Acquire, "third"));
     }
 
     [Fact]

@@ -20,3 +20,11 @@ public class Alerts
 }
 
 public class Onboarding;
+
+public class Account
+{
+    public static readonly SwimEvent<decimal> Deposit = new("deposit");
+
+    [SwimWorkflow("account")]
+    public Task RunAsync(decimal balance) => Task.CompletedTask;
+}

@@ -2,10 +2,10 @@ partial class Example
 {
     const int TurnsMax = 10;
     Func<ToolCall, int, Task<string>> UseToolAsync;
+    Func<long, Task> PrintAsync;
 }
 
 public record Booking(string Id, int Price);
-public record CartChange(string? Item, int Count, bool Checkout);
 public record ToolCall(string Tool);
 public record Turn(ToolCall Call, string Result);
 public record Reply(string Text, ToolCall? Call);
@@ -26,9 +26,8 @@ public abstract class Exporter
 
 public abstract class Billing
 {
-    public abstract bool ChargeIfSubscribed(string customer, int month);
+    public abstract void Charge(string customer, int month);
     public abstract void SendInvoice(string customer, int month);
-    public abstract Task RenewAsync(string customer, DateTimeOffset start, int firstMonth);
 }
 
 public abstract class Messenger
@@ -38,13 +37,19 @@ public abstract class Messenger
 
 public abstract class Till
 {
-    public abstract string Order(string customer, SortedDictionary<string, int> items);
+    public abstract string Order(string card, List<string> items);
 }
 
 public abstract class Photos
 {
     public abstract string Resize(string photo);
     public abstract string Upload(string file);
+}
+
+public interface IChatModel
+{
+    Task<string> AnswerAsync(IReadOnlyList<string> history, string message);
+    Task<string> SummarizeAsync(IReadOnlyList<string> history);
 }
 
 public interface IModel
