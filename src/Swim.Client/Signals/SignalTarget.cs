@@ -29,6 +29,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
             {
                 // Other senders have moved the chain on, and the remembered run has expired since.
                 _lastRun = null;
+                if (deleted.MayHaveArrived) throw;
             }
         }
 

@@ -119,7 +119,7 @@ public sealed class SwimEntity
         {
             return await call.ConfigureAwait(false);
         }
-        catch (SwimException deleted) when (deleted.Code == CallFailure.Collected)
+        catch (SwimException deleted) when (deleted is { Status: StatusCode.NotFound, MayHaveArrived: false })
         {
             var message = $"The entity '{Key}' has finished and was deleted, but its key hasn't expired yet. Use another key.";
             throw new SwimException(StatusCode.FailedPrecondition, SwimErrorCodes.WorkflowEnded, message, retryable: false, inner: deleted);

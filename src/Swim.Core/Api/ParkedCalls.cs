@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Api;
 
@@ -13,13 +14,13 @@ internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
     public bool Has(WorkflowId run) => _waits.Of(run) is not null;
 
     /// <summary>
-    /// Returns the reply of <paramref name="poll"/> if it has one now. Otherwise it returns null, polls again whenever the run changes,
+    /// Returns the reply of <paramref name="poll"/> if it has one now. Otherwise it returns null, polls again when the run advances,
     /// and sends <paramref name="timeoutReply"/> once the wait is over.
     /// </summary>
     public Reply? Park(Origin asker, WorkflowCells run, TimeSpan wait, Func<WorkflowCells, Reply?> poll, Reply timeoutReply)
     {
         if (poll(run) is { } reply) return reply;
-        _waits.Add(run.Id, new Parked(asker, call.Now.After(wait), poll, timeoutReply));
+        _waits.Add(run.Id, new Parked(asker, call.Now.After(wait), poll, timeoutReply) { Seen = ProgressOf(run) });
         return null;
     }
 
@@ -27,11 +28,13 @@ internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
     public void Review(WorkflowId id)
     {
         if (_waits.Of(id) is not { } waits || !call.MayTell(Buckets.BucketOf(id.Place))) return;
-        var run = store.Find(id) is { Definition: not null } found ? found : null;
+        var run = store.Find(id) is { Method: not null } found ? found : null;
         using var holding = store.InHand.Take(new Subject(run?.RootId ?? id));
+        var progress = run is null ? default : ProgressOf(run);
         waits.RemoveAll(parked =>
         {
-            var reply = run is null ? OwnerRefusals.NotOwner : parked.Poll(run);
+            var reply = run is null ? OwnerRefusals.NotOwner : parked.Seen == progress ? null : parked.Poll(run);
+            parked.Seen = progress;
             if (call.Now.Ticks >= parked.Deadline) reply ??= parked.TimeoutReply;
             parked.Asker.Answer(call, reply);
             return reply is not null;
@@ -45,5 +48,12 @@ internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
         foreach (var run in _waits.All()) Review(run);
     }
 
-    private sealed record Parked(Origin Asker, long Deadline, Func<WorkflowCells, Reply?> Poll, Reply TimeoutReply);
+    // Most changes of a run can't settle a call, and one run may have thousands of them.
+    private static (ulong Entry, bool IsLinked, bool HasFinished) ProgressOf(WorkflowCells run) =>
+        (run.Method!.Journal.Tail?.Id ?? 0, run.NextRun is not null, run.Method!.HasFinished);
+
+    private sealed record Parked(Origin Asker, long Deadline, Func<WorkflowCells, Reply?> Poll, Reply TimeoutReply)
+    {
+        public (ulong Entry, bool IsLinked, bool HasFinished) Seen { get; set; }
+    }
 }

@@ -38,9 +38,9 @@ internal sealed class SignalCalls(
         });
     }
 
-    // A rival that took the key would strand the signals that this run has acknowledged.
-    private static bool MayLoseKey(WorkflowCells run) =>
-        run is { Lineage: null, HasFirmEntry: false, HasReusableKey: false } && RunBriefs.ShownKeyOf(run.Submission!).Length > 0;
+    // A duplicate that took the key would strand the signals that this run has acknowledged. Replace asks for exactly that.
+    private static bool MayLoseKey(WorkflowCells run) => run is { Lineage: null, HasFirmEntry: false, IsSuccessor: false }
+        && run.Submission!.Terms?.Policy != KeyPolicy.Replace && RunBriefs.ShownKeyOf(run.Submission).Length > 0;
 
     private static Refused? WhyNot(WorkflowCells mailbox, SignalCommand signal)
     {

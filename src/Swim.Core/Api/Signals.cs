@@ -14,6 +14,16 @@ namespace Swim.Core.Api;
 /// <summary>Stores events.</summary>
 internal static class Signals
 {
+    // Each handover copies the whole backlog. The limit is for each name, so that one name can't lock out the others.
+    private const int BacklogOfSuccessorMax = 10_000;
+
+    private static readonly Refused BacklogFull = new(
+        RefusalReason.ResourceExhausted, "QUEUE_FULL",
+        "Too many signals are waiting for this workflow method. Send them more slowly, or use 'swim get' to see what it is doing.")
+    {
+        RetryAfter = TimeSpan.FromSeconds(1),
+    };
+
     public static readonly Refused MethodEnded = new(
         RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", "The workflow method has finished without receiving this signal.");
 
@@ -28,6 +38,7 @@ internal static class Signals
     {
         if ((WhyUnheard(root.Definition!, sent.Name) ?? WhyNot(root)) is { } refusal) return refusal;
         if (writes.Memory.WhyNotAdd(root, sent.Payload.Length) is { } full) return full;
+        if (IsBacklogFull(writes, root, sent.Name)) return BacklogFull;
         var stamp = writes.Tick();
         if (writes.TimeOf(stamp) is var atMs && atMs != stamp.PhysicalMs) sent = sent with { AtUnixMs = atMs };
         writes.Write(stamp, new CellKey(root.Id, CellKind.Event, sent.KeyAt(stamp)), sent.Encode());
@@ -48,6 +59,12 @@ internal static class Signals
     public static void RecordDiscard(RunWriter writes, WorkflowCells run, DiscardSignalCommand command) => writes.Write(
         new CellKey(run.Id, CellKind.Intervention, new Subkey(StableHash.Of(command.EventId, StableHash.Of(command.Name)))),
         new Intervention(HistoryKind.Event, command.By?.Name ?? "", $"{command.Name}: discard of {command.EventId}", 0).Encode());
+
+    // Receiving a signal copies it into the journal. A backlog that filled the run's share of memory would block the run permanently.
+    // A name without a backlog is still accepted, because the method may be waiting for it.
+    private static bool IsBacklogFull(RunWriter writes, WorkflowCells run, string name) =>
+        run.Method?.Journal.Inbox is { } inbox && inbox.CountUnreceived(name) is > 0 and var count
+        && (writes.Memory.ExceedsHalfShare(run.Bucket, inbox.UnreceivedBytes) || (run.IsSuccessor && count >= BacklogOfSuccessorMax));
 
     private static Refused? WhyNot(WorkflowCells root) => root switch
     {

@@ -25,7 +25,7 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
     internal TimeSpan Wait { get; init; }
 
     /// <summary>
-    /// True if the event was never sent to a later run of the chain. A rejection may then name the newest run instead of the next one.
+    /// True if a rejection may name the chain's newest run instead of the next one. That misses a duplicate in the runs in between.
     /// </summary>
     internal bool MaySkipRuns { get; init; }
 

@@ -78,7 +78,10 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
         if (later.Id.Place == job.Id.Place || later.FirstRunId == job.FirstRunId) return false;
         if (!later.HasReusableKey || (!job.HasReusableKey && later.Created < job.Created)) return false;
         if (later.Definition!.Name != job.Definition!.Name && later != newcomer && job != newcomer) return false;
-        return job.HasStarted ? job.AwaitsRetry && later.Submission!.Terms?.Policy == KeyPolicy.Replace : !later.HasStarted;
+        var replaces = later.Submission!.Terms?.Policy == KeyPolicy.Replace;
+
+        // A workflow method with a firm entry may have acknowledged signals, so a mere duplicate doesn't take its place.
+        return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasFirmEntry);
     }
 
     private void Settle(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)

@@ -121,6 +121,9 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     /// <summary>True while an owner of the bucket is sealing for lack of memory.</summary>
     public bool IsBeingEmptied(int bucket) => Find(bucket, static owner => owner.IsMakingRoom) is not null;
 
+    /// <summary>True if so many bytes are more than half of what one workflow may take on an owner of the bucket.</summary>
+    public bool ExceedsHalfShare(int bucket, long bytes) => Find(bucket, owner => bytes > owner.Shares.OfWorkflow / 2) is not null;
+
     /// <summary>Why the workflow cannot hold so many bytes more; null where it can.</summary>
     public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes) => HasPlenty(bytes) ? null : FailureByShare(cells, bytes);
 

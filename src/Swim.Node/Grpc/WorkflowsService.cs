@@ -276,7 +276,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         {
             By = ApiCall.Of(context)?.ActOn(id),
             Wait = TimeSpan.FromMilliseconds(request.WaitMs),
-            MaySkipRuns = request.CallerFollows || request.EventId.Length == 0,
+            MaySkipRuns = request is { CallerFollows: true, EventIdIsNew: true } or { EventId.Length: 0 },
         };
         var (run, stored) = await Chains.SignalAsync(command, request.CallerFollows, context).ConfigureAwait(false);
         return new SignalWorkflowResponse

@@ -34,7 +34,8 @@ internal sealed class ChainCalls(IApiNode node, CoreCalls core)
     /// <summary>Sends a signal, and returns the run that took it.</summary>
     /// <remarks>
     /// If the caller chose the event ID, an earlier call may have delivered the signal to any of the later runs. So they are asked in
-    /// turn, unless they are too many or have been deleted.
+    /// turn, unless they are too many or have been deleted. A caller that follows is told where a skip leads, because its retry could
+    /// otherwise skip to a different run.
     /// </remarks>
     public async Task<(WorkflowId Run, Submitted Stored)> SignalAsync(SignalCommand signal, bool callerFollows, ServerCallContext context)
     {
@@ -46,7 +47,8 @@ internal sealed class ChainCalls(IApiNode node, CoreCalls core)
             {
                 return (signal.Id, await core.AskAsync<Submitted>(signal, context, signal.Wait).ConfigureAwait(false));
             }
-            catch (RpcException ended) when (!callerFollows && runs < RunsMax && ApiErrors.SuccessorOf(ended) is { } successor)
+            catch (RpcException ended) when (
+                !(callerFollows && signal.MaySkipRuns) && runs < RunsMax && ApiErrors.SuccessorOf(ended) is { } successor)
             {
                 previous = signal.Id;
                 signal = signal with { Id = successor, MaySkipRuns = signal.MaySkipRuns || runs >= RunsCheckedMax };

@@ -6,7 +6,7 @@ namespace Swim.Core.Cells.Journals;
 /// <summary>Names a later run of a chain. It is written only after a quorum has that run and the signals that it inherits.</summary>
 /// <param name="Id">The later run.</param>
 /// <param name="Number">Its position in the chain, in which the first run has number 1. The higher number wins a merge.</param>
-/// <param name="SignalsHash">Identifies the signals that the next run has inherited. It is 0 in the link to the newest run.</param>
+/// <param name="SignalsHash">Identifies the signals that the run has inherited. Only the link to the next run needs it.</param>
 internal sealed record SuccessorLink(WorkflowId Id, long Number, ulong SignalsHash = 0)
 {
     private const int Fields = 3;

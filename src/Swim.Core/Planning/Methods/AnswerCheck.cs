@@ -66,8 +66,7 @@ internal sealed class AnswerCheck(
                 $"needs language level {JournalLimits.LevelOfChains}, of which this node has not heard yet",
             CommandKind.Reply when command.Json.IsEmpty == (command.Code.Length == 0) => "must have either a value or an error code",
             CommandKind.Reply when !HasEvent(command.Step) => $"names step {command.Step}, which has received no signal",
-            CommandKind.Continue when following != 1 || answer.Commands[^1].Kind != CommandKind.Return =>
-                "must directly precede the return",
+            CommandKind.Continue when following != 1 || !answer.Continues => "must directly precede the return",
             CommandKind.Continue => FaultOfSuccessor(command.Document),
             CommandKind.Cancelled when root.Phase == WorkflowPhase.Active && !_journal.IsCancelled
                 && request.Inputs.All(static input => input.Kind != InputKind.Cancelled) =>
@@ -82,6 +81,7 @@ internal sealed class AnswerCheck(
     private string? FaultOfSuccessor(int document)
     {
         if (document >= _children.Length) return "has no document";
+        if (_children[document].Length > 0) return "must not share its document with a call";
         var body = store.Read(answer.Documents[document]);
         store.Budget.Spend(CallBudget.OfEvaluation);
         if (body is not { Kind: WorkflowKind.Method, Tasks: [{ Compensation: null }] }) return "must run one workflow method";

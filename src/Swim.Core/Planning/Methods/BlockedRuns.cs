@@ -24,8 +24,8 @@ internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offe
     public bool TryHasten(WorkflowCells root, MethodRun method, TaskStatus status)
     {
         if (method.Block is not { } block) return false;
-        var hasNewCancel = method.IsCancelPending && method.CancelBlockedIn != status.Generation;
-        if (hasNewCancel) method.CancelBlockedIn = status.Generation;
+        var hasNewCancel = method.IsCancelPending && method.CancelOvertakesIn != status.Generation;
+        if (hasNewCancel) method.CancelOvertakesIn = status.Generation;
         if (status.Detail.RetryAtUnixMs <= call.Now.WallMs) return false;
 
         // A method that ends its process changes the workers with each attempt.

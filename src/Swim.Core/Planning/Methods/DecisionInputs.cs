@@ -39,7 +39,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     {
         if (journal.Decisions.Count == 0) return [new DecisionInput(InputKind.Started) { Json = arguments, Seed = journal.Key }];
         // A cancel overtakes the input on which the run is blocked or would continue as a new run, or it would never arrive.
-        if (root.Method is { IsCancelPending: true } method && method.CancelBlockedIn == attempt.Generation) return [CancelOf()];
+        if (root.Method is { IsCancelPending: true } method && method.CancelOvertakesIn == attempt.Generation) return [CancelOf()];
 
         // A repeated decision gets fewer inputs, since the answer to all of them at once may be too large or take too long.
         var count = CountsByAttempt[Math.Min(attempt.Attempt, CountsByAttempt.Length) - 1];

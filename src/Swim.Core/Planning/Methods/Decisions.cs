@@ -90,8 +90,8 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
     private static bool TryOvertakeWithCancel(MethodRun method, AttemptId attempt, DecisionAnswer? answer)
     {
         if (answer?.Continues != true || !method.IsCancelPending || method.Journal.Decisions.Count == 0) return false;
-        if (method.CancelBlockedIn == attempt.Generation) return false;
-        method.CancelBlockedIn = attempt.Generation;
+        if (method.CancelOvertakesIn == attempt.Generation) return false;
+        method.CancelOvertakesIn = attempt.Generation;
         return true;
     }
 
@@ -111,11 +111,17 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         var check = new AnswerCheck(store, _definitions, root, request, answer);
         if (check.FindFault() is { } fault) return fault;
         var body = check.Stored.Encode();
-        if (WhyNoRoom(root, check.Stored, body.Length) is { } full) return full;
+        if ((WhyNoRoom(root, check.Stored, body.Length) ?? WhyNoRoomToContinue(root, answer)) is { } full) return full;
         if (answer.Commands is [.., { EndsRun: true }]) lead.FinalEntryId = request.Id;
         proposer.Append(lead, request.Id, writes.WriteParts(root.Id, body));
         return null;
     }
+
+    // A method that continues without ever waiting creates runs in a tight loop, so it has to obey the limits for new work.
+    private TaskFailure? WhyNoRoomToContinue(WorkflowCells root, DecisionAnswer answer) =>
+        answer.Continues && root.Method!.Journal.Decisions.Count == 0 && writes.Memory.WhyNotTake(root.Bucket, 0) is { } refusal
+            ? new(MemoryShares.NotEnough, refusal.Message, Retryable: false)
+            : null;
 
     // The last decision always has room, so that a run at a limit can be ended.
     private TaskFailure? WhyNoRoom(WorkflowCells root, StoredDecision stored, int bytes)

@@ -12,11 +12,15 @@ namespace Swim.Core.Planning.Methods;
 
 /// <summary>
 /// Hands a run over to its successor once the method's decision to continue is firm. It writes the successor, copies the unreceived
-/// signals, waits until a quorum has all of that, and then links the two runs. Design: docs/internals/entities.md.
+/// signals, waits until a quorum has all of that, and then links the two runs in the same way.
+/// Design: docs/internals/entities.md.
 /// </summary>
 /// <remarks>A handover ignores the limits for new work. Otherwise a full node would stall every entity, and could seal none.</remarks>
 internal sealed class Handovers(CellStore store, RunWriter writes, Proposer proposer, Agenda agenda, PackLoads loads)
 {
+    // After so many failed reads, the chain continues without updating its first run.
+    private const int ReadsMax = 4;
+
     /// <summary>Takes the next step. The open term guarantees that this node has every signal that was acknowledged.</summary>
     public void Advance(Leadership lead)
     {
@@ -24,16 +28,18 @@ internal sealed class Handovers(CellStore store, RunWriter writes, Proposer prop
         if (method.Handover?.Term != lead.Term) method.Handover = new Handover(lead.Term, method.Journal.Inbox);
         var (handover, successorId) = (method.Handover!, method.Journal.Successor!.Value);
         if (handover.IsWaiting || AwaitsHistory(run, handover, [successorId.Place, run.FirstRunId.Place])) return;
-        if (handover.IsConfirmed || run.Home!.Forgotten.Find(successorId) is not null)
+        if (run.NextRun is not null || run.Home!.Forgotten.Find(successorId) is not null) handover.Stage = HandoverStage.Linking;
+        if (handover.Stage == HandoverStage.Linking)
         {
-            Link(run, new SuccessorLink(successorId, run.RunNumber + 1), handover);
+            Link(run, run.NextRun ?? new SuccessorLink(successorId, run.RunNumber + 1, handover.SignalsHash));
+            Confirm(run.Id, run, handover, then: HandoverStage.Done);
             return;
         }
 
         if (store.Find(successorId)?.IsComplete != true) WriteSuccessor(run, successorId);
         CopySignals(run, successorId, handover);
         if (handover.Uncopied.Count > 0) agenda.Soon(run, method.Task.Index);
-        else if (store.Find(successorId) is { Method: not null } successor) Confirm(run.Id, successor, handover);
+        else if (store.Find(successorId) is { Method: not null } successor) Confirm(run.Id, successor, handover, then: HandoverStage.Linking);
         else agenda.Later(run.Id, Agenda.Timer);
     }
 
@@ -59,7 +65,7 @@ internal sealed class Handovers(CellStore store, RunWriter writes, Proposer prop
 
     private bool AwaitsHistory(WorkflowCells run, Handover handover, ulong[] places)
     {
-        if (handover.IsHistoryUnreadable || !Array.Exists(places, loads.MustLoad)) return false;
+        if (handover.FailedReads == ReadsMax || !Array.Exists(places, loads.MustLoad)) return false;
         handover.IsWaiting = true;
         var id = run.Id;
         if (loads.TryLoad(places, 0, OnRead)) return true;
@@ -69,7 +75,8 @@ internal sealed class Handovers(CellStore store, RunWriter writes, Proposer prop
 
         void OnRead(bool isRead)
         {
-            (handover.IsWaiting, handover.IsHistoryUnreadable) = (false, !isRead);
+            handover.IsWaiting = false;
+            if (!isRead) handover.FailedReads++;
             agenda.After(0, id, Agenda.Timer);
         }
     }
@@ -102,24 +109,22 @@ internal sealed class Handovers(CellStore store, RunWriter writes, Proposer prop
         }
     }
 
-    private void Confirm(WorkflowId run, WorkflowCells successor, Handover handover)
+    private void Confirm(WorkflowId run, WorkflowCells written, Handover handover, HandoverStage then)
     {
         handover.IsWaiting = true;
-        proposer.Confirm(successor, isFirm =>
+        proposer.Confirm(written, isFirm =>
         {
-            (handover.IsWaiting, handover.IsConfirmed) = (false, isFirm);
+            handover.IsWaiting = false;
+            if (isFirm) handover.Stage = then;
             if (isFirm) agenda.After(0, run, Agenda.Timer);
             else agenda.Later(run, Agenda.Timer);
         });
     }
 
-    // The link to the next run completes the handover, so it is written last.
-    private void Link(WorkflowCells run, SuccessorLink link, Handover handover)
+    private void Link(WorkflowCells run, SuccessorLink next)
     {
         if (store.Find(run.FirstRunId) is { Submission: not null } first && !loads.MustLoad(first.Id.Place))
-            writes.Write(new CellKey(first.Id, CellKind.Successor, SuccessorLink.Newest), link.Encode());
-        var next = link with { SignalsHash = handover.SignalsHash };
+            writes.Write(new CellKey(first.Id, CellKind.Successor, SuccessorLink.Newest), next.Encode());
         writes.Write(new CellKey(run.Id, CellKind.Successor, SuccessorLink.Next), next.Encode());
-        run.Method!.Handover = null;
     }
 }

@@ -156,7 +156,7 @@ internal sealed class MethodPlanner(
         var journal = method.Journal;
         var work = _children.Follow(root, journal);
         if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
-        var mustHandOver = journal.Successor is not null && root.NextRun is null;
+        var mustHandOver = journal.Successor is not null && method.Handover?.Stage != HandoverStage.Done;
         var isDue = journal.End is null ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny : work.IsDone || mustHandOver;
         if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;
         if (EndsWithoutCode(root, method)) return NextAction.RewindOrCancel;

@@ -188,14 +188,14 @@ internal sealed class GarbageCollector(
         foreach (var cells in due)
         {
             if (ScheduleVersions.IsSchedule(cells.Id)) CollectSchedule(cells);
-            else if (cells is { IsSuccessor: false, OpenSuccessor: not null }) Renew(cells);
+            else if (cells.OutlivingRun is not null) Renew(cells);
             else CollectWorkflow(cells);
         }
 
         return due.Count;
     }
 
-    // The first run of an open chain stays. A new write restarts its retention, so that its history file isn't read in every round.
+    // A chain's first run stays while the newest exists. A write restarts its retention, so that it isn't loaded in every round.
     private void Renew(WorkflowCells first) =>
         writes.Write(new CellKey(first.Id, CellKind.Successor, SuccessorLink.Newest), first.NewestRun!.Encode());
 
@@ -237,7 +237,7 @@ internal sealed class GarbageCollector(
         if (ageMs <= retentionMs || cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         // It is the only record of a debt.
         if (run.Effects?.Debts.Failed > 0) return false;
-        if (cells.IsHaltedByFork || cells is { OutlivingRun: not null, OpenSuccessor: null }) return false;
+        if (cells.IsHaltedByFork) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
         if (nowMs - last.PhysicalMs <= retentionMs) return false;
         return last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version);

@@ -21,6 +21,9 @@ internal sealed class EventInbox(WorkflowCells root)
 
     public int UnreceivedCount => _stamps.Count;
 
+    /// <summary>About the memory that the unreceived events take.</summary>
+    public long UnreceivedBytes { get; private set; }
+
     /// <summary>Identifies the set of unreceived events.</summary>
     public ulong UnreceivedHash { get; private set; }
 
@@ -47,6 +50,8 @@ internal sealed class EventInbox(WorkflowCells root)
 
     public bool IsPending(string name, string id) => _stamps.ContainsKey((StableHash.Of(name), StableHash.Of(id)));
 
+    public int CountUnreceived(string name) => _byName.GetValueOrDefault(StableHash.Of(name))?.Count ?? 0;
+
     public Step? WaitFor(string name) => _waits.GetValueOrDefault(StableHash.Of(name));
 
     /// <summary>An event has arrived. Of several copies with one ID, the earliest counts.</summary>
@@ -56,6 +61,7 @@ internal sealed class EventInbox(WorkflowCells root)
         if (_received.ContainsKey((name, id)) || (_stamps.TryGetValue((name, id), out var known) && known <= stamp)) return;
         Remove(name, id);
         _stamps[(name, id)] = stamp;
+        UnreceivedBytes += BytesOf(name, (stamp, id));
         UnreceivedHash ^= StableHash.Of(name, id);
         if (!_byName.TryGetValue(name, out var events)) _byName[name] = events = [];
         events.Add((stamp, id));
@@ -91,9 +97,12 @@ internal sealed class EventInbox(WorkflowCells root)
 
     private Cell CellOf(ulong name, (ulong Stamp, ulong Id) sent) => root.Find(CellKind.Event, new Subkey(name, sent.Id, sent.Stamp))!;
 
+    private long BytesOf(ulong name, (ulong Stamp, ulong Id) sent) => HeldMemory.OfJournalEvent + CellOf(name, sent).Payload.Length;
+
     private void Remove(ulong name, ulong id)
     {
         if (!_stamps.Remove((name, id), out var stamp)) return;
+        UnreceivedBytes -= BytesOf(name, (stamp, id));
         UnreceivedHash ^= StableHash.Of(name, id);
         _byName[name].Remove((stamp, id));
         if (_byName[name].Count == 0) _byName.Remove(name);

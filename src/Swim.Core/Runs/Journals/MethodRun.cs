@@ -44,8 +44,8 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     public bool HasFinished => HasTaskEnded || (Journal.End is not null && !IsRetryPending);
 
     /// <summary>True if the method has finished, but this node lacks the decision in which it did.</summary>
-    public bool LacksEnd =>
-        HasTaskEnded && Journal is { End: null } and ({ IsBehind: true } or { Decisions.Count: > 0 }) && !root.Root!.HasFork;
+    public bool LacksEnd => HasTaskEnded && Journal.End is null && !root.Root!.HasFork
+        && (Journal.IsBehind || Journal.Decisions.Count > 0 || root.Run![task.Index] == TaskState.Succeeded);
 
     /// <summary>How far this node is with the successor, as the planner. It is null until the method continues.</summary>
     public Handover? Handover { get; set; }
@@ -60,7 +60,7 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     public int? DecidedIn { get; set; }
 
     /// <summary>The generation in which this node has found the run blocked, or about to continue, while a cancel was pending.</summary>
-    public int? CancelBlockedIn { get; set; }
+    public int? CancelOvertakesIn { get; set; }
 
     /// <summary>True once this node has had the called workflows of all branches looked at, after a fork was settled.</summary>
     public bool HasWokenBranches { get; set; }

@@ -26,11 +26,6 @@ internal static class RunChains
         public SuccessorLink? NewestRun => new[] { run.NextRun, run.Link(SuccessorLink.Newest), run.OpenSuccessor }
             .OfType<SuccessorLink>().MaxBy(static link => link.Number);
 
-        /// <summary>Gets the latest successor of the run that is open and has been released, or null.</summary>
-        public SuccessorLink? OpenSuccessor => run.NextRun is null ? null : run.OthersOfKey()
-            .Where(other => other.FirstRunId == run.FirstRunId && other.RunNumber > run.RunNumber && !other.AwaitsParent)
-            .Select(static other => new SuccessorLink(other.Id, other.RunNumber)).LastOrDefault();
-
         /// <summary>
         /// Gets the newest run if this is the first run of a chain, and the newest may still exist. The first run holds the key, so
         /// deleting it earlier would let a second chain start.
@@ -46,6 +41,11 @@ internal static class RunChains
                 run.RunNumber, run.FirstRunId, run.IsSuccessor ? run.Submission!.Terms?.After : null, run.NextRun?.Id,
                 run.NewestRun?.Id ?? run.Id)
             : null;
+
+        /// <summary>Gets the latest successor of the run that is open and has been released, or null.</summary>
+        private SuccessorLink? OpenSuccessor => run.NextRun is null ? null : run.OthersOfKey()
+            .Where(other => other.FirstRunId == run.FirstRunId && other.RunNumber > run.RunNumber && !other.AwaitsParent)
+            .Select(static other => new SuccessorLink(other.Id, other.RunNumber)).LastOrDefault();
 
         private SuccessorLink? Link(Subkey key) => run.Find(CellKind.Successor, key) is { } cell ? SuccessorLink.Of(cell) : null;
     }

@@ -173,6 +173,26 @@ public sealed class ContinueTests
     }
 
     [Fact]
+    public async Task A_caller_that_follows_is_told_when_the_node_would_skip_runs()
+    {
+        await using var cluster = StartCluster();
+        var first = await Of(cluster.Client, signalsPerRun: 1).StartAsync();
+        foreach (var entry in Enumerable.Range(1, 3)) await first.SignalAsync(Add, entry);
+        await cluster.SettleAsync();
+        var chain = (await first.StatusAsync()).Chain;
+        await cluster.Client.DeleteAsync(new() { WorkflowId = chain.NextId });
+        var request = new V1.SignalWorkflowRequest { WorkflowId = first.Id, Name = Add.Name, PayloadJson = "4", EventId = "own" };
+
+        var told = await Assert.ThrowsAsync<SwimException>(() => SendOnceAsync(new(request) { CallerFollows = true }));
+        var followed = await SendOnceAsync(request);
+
+        Assert.Equal((chain.NewestId, chain.NewestId, false), (told.Successor, followed.WorkflowId, followed.Existing));
+
+        Task<V1.SignalWorkflowResponse> SendOnceAsync(V1.SignalWorkflowRequest message) => cluster.Client.Caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).SignalWorkflowAsync(message, call), Zero, CancellationToken.None);
+    }
+
+    [Fact]
     public async Task A_later_run_with_a_reusable_key_waits_for_the_whole_chain()
     {
         await using var cluster = StartCluster();

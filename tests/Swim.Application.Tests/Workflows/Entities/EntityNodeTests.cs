@@ -49,6 +49,39 @@ public sealed class EntityNodeTests
         Assert.Equal(last.Id, (await app.Client.FindAsync("ledger"))!.Id);
     }
 
+    [Fact]
+    public async Task A_backlog_is_rejected_while_the_run_still_has_room_to_receive_it()
+    {
+        var text = new SwimEvent<string>("text");
+        await using var app = await StartAsync("Swim:Node:MemoryMib=64");
+        var payload = $"\"{new string('x', 32_000)}\"";
+        Scripted.Set(nameof(ReceiveLateAsync), ReceiveLateAsync);
+        var run = (await app.Client.EnqueueAsync((Scripted scripted) => scripted.RunAsync(nameof(ReceiveLateAsync)))).Workflow;
+        var request = new V1.SignalWorkflowRequest { WorkflowId = run.Id, Name = text.Name, PayloadJson = payload };
+
+        var full = await Assert.ThrowsAsync<SwimException>(async () =>
+        {
+            for (var sent = 0; sent < 1_000; sent++)
+            {
+                await app.Client.Caller.CallOneAsync(
+                    (to, call) => new V1.Workflows.WorkflowsClient(to).SignalWorkflowAsync(request, call), TimeSpan.Zero, default);
+            }
+        });
+        await run.SignalAsync(Scripted.Number, 1);
+
+        Assert.Equal(("QUEUE_FULL", true), (full.Code, full.Retryable));
+        Assert.Equal("100", await run.ResultAsync<string>().WaitAsync(TestApp.Patience));
+
+        async Task<string> ReceiveLateAsync(WorkflowContext wf)
+        {
+            var count = 0;
+            await wf.WaitForAsync(Scripted.Number);
+            wf.On(text, _ => count++);
+            await wf.WaitUntilAsync(() => count == 100);
+            return $"{count}";
+        }
+    }
+
     private static Task<TestApp> StartAsync(params string[] settings) => TestApp.NodeAsync(
         static swim =>
         {

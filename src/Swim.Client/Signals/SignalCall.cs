@@ -1,0 +1,72 @@
+using Grpc.Core;
+using Swim.V1;
+
+namespace Swim.Client.Signals;
+
+/// <summary>
+/// Sends one signal or request, and follows runs that have continued as new ones. It keeps one event ID, and never goes back to an earlier
+/// run, so exactly one run receives the signal. Design: docs/internals/entities.md.
+/// </summary>
+internal sealed class SignalCall(Caller caller, SwimClientOptions options, SignalWorkflowRequest request)
+{
+    // This is short, so that a request soon leaves a node that has stopped responding.
+    private const int ReplyWaitMs = 5_000;
+
+    // Counts the messages that were sent, except for those that a redirect has answered.
+    private int _tries;
+
+    /// <summary>After an exception, false only if the signal certainly wasn't stored by an earlier try.</summary>
+    public bool WasRepeated => _tries > 1;
+
+    /// <summary>Sends the signal. If it asks to wait, the response has the reply unless that wait has expired.</summary>
+    public Task<SignalWorkflowResponse> SendAsync(CancellationToken cancel) => FollowAsync(timeout: null, cancel);
+
+    /// <summary>Sends the signal as a request, and repeats it until the response has the reply.</summary>
+    public async Task<SignalWorkflowResponse> AskAsync(CancellationToken cancel)
+    {
+        request.WaitMs = ReplyWaitMs;
+        var patience = new Patience(options);
+        while (true)
+        {
+            var began = options.Clock.GetTimestamp();
+            try
+            {
+                var response = await FollowAsync(patience.CallTimeout, cancel).ConfigureAwait(false);
+                if (response.Reply is not null) return response;
+                request.WorkflowId = response.WorkflowId;
+                patience.Answered();
+            }
+            catch (SwimException failure) when (patience.Endures(failure, began))
+            {
+                await patience.PauseAsync(failure, cancel).ConfigureAwait(false);
+            }
+        }
+    }
+
+    // Advances the request's workflow ID, so that a retry continues at the same run.
+    private async Task<SignalWorkflowResponse> FollowAsync(TimeSpan? timeout, CancellationToken cancel)
+    {
+        var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, SwimClient.WaitMax.TotalMilliseconds));
+        while (true)
+        {
+            try
+            {
+                var response = await caller.CallAsync(Send, wait, cancel, timeout).ConfigureAwait(false);
+                if (request.WaitMs == 0 || response.WorkflowId.Length > 0) return response;
+                throw OlderNodes.TooOld("requests, so it stored this one as a signal", null, "0.6");
+            }
+            catch (SwimException ended) when (ended.Successor is { } successor)
+            {
+                request.WorkflowId = successor;
+                _tries--;
+            }
+        }
+    }
+
+    // The message is copied, because a node in this process may still be reading it after its call has timed out.
+    private AsyncUnaryCall<SignalWorkflowResponse> Send(CallInvoker to, CallOptions call)
+    {
+        _tries++;
+        return new V1.Workflows.WorkflowsClient(to).SignalWorkflowAsync(request.Clone(), call);
+    }
+}
