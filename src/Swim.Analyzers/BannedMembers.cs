@@ -103,6 +103,8 @@ internal static class BannedMembers
         InputOutput("Swim.Client.SwimClient", "*Async"),
         InputOutput("Swim.Client.WorkflowHandle", "*Async"),
         InputOutput("Swim.Client.Flows.FlowRuns", "*Async"),
+        InputOutput("Swim.Client.Workflows.SwimEntity", "*Async"),
+        InputOutput("Swim.Client.Workflows.EntityCalls", "*Async"),
         InputOutput("Swim.Client.Jobs.JobCalls", "*Async"),
         InputOutput("Swim.Client.Jobs.RunTimeSchedules", "*Async"),
     }.ToLookup(static ban => ban.Type);

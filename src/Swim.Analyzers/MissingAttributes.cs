@@ -4,26 +4,38 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Finds jobs, schedules and steps whose lambda calls a method that is certain to have no handler name.</summary>
+/// <summary>Finds jobs, schedules, steps and entities whose lambda calls a method that is certain to lack its attribute.</summary>
 internal static class MissingAttributes
 {
     private const string Remedy = "Add [SwimTask(\"pool:name\")] to the method, or [SwimWorkflow(\"name\")] if it is a workflow method";
+    private const string RunRemedy = "Call a method that has [SwimWorkflow(\"name\")]";
 
     public static void Check(OperationAnalysisContext context)
     {
         var lambda = (IAnonymousFunctionOperation)context.Operation;
-        if (!NamesHandler(lambda) || CallIn(lambda.Body) is not { } call || MayHaveAttribute(call)) return;
-        context.ReportDiagnostic(
-            Diagnostic.Create(Rules.MissingAttribute, call.Syntax.GetLocation(), $"'{call.TargetMethod.ShortName()}'", Remedy));
+        if (ParameterTaking(lambda) is not { } parameter || CallIn(lambda.Body) is not { } call) return;
+        if (parameter.ContainingSymbol.ShortName() is "WorkflowContext.ContinueAs" or "EntityCalls.Entity")
+        {
+            if (Has(call.TargetMethod, WorkflowScope.HandlerAttribute) || !MayHave(call, WorkflowScope.WorkflowAttribute))
+                Report(Rules.NoWorkflowMethod, RunRemedy);
+        }
+        else if (!MayHave(call, WorkflowScope.HandlerAttribute) && !MayHave(call, WorkflowScope.WorkflowAttribute))
+        {
+            Report(Rules.MissingAttribute, Remedy);
+        }
+
+        void Report(DiagnosticDescriptor rule, string remedy) =>
+            context.ReportDiagnostic(Diagnostic.Create(rule, call.Syntax.GetLocation(), $"'{call.TargetMethod.ShortName()}'", remedy));
     }
 
     // Swim's other expression parameters select values. An enclosing expression tree, such as the setup of a mock, never runs.
-    private static bool NamesHandler(IAnonymousFunctionOperation lambda) =>
-        lambda.Ancestors().FirstOrDefault(static outer => outer is not (IConversionOperation or IDelegateCreationOperation))
-            is IArgumentOperation { Parameter: { Name: "call" or "job" or "undo" } parameter } argument
+    private static IParameterSymbol? ParameterTaking(IAnonymousFunctionOperation lambda) =>
+        lambda.Consumer() is IArgumentOperation { Parameter: { Name: "call" or "job" or "undo" or "start" } parameter } argument
         && parameter.ContainingAssembly?.Name is "Swim.Client" or "Swim.EntityFrameworkCore"
         && IsExpressionTree(parameter.Type)
-        && !argument.Ancestors().Any(static outer => outer is IAnonymousFunctionOperation && IsExpressionTree(outer.Parent?.Type));
+        && !argument.Ancestors().Any(static outer => outer is IAnonymousFunctionOperation && IsExpressionTree(outer.Parent?.Type))
+            ? parameter
+            : null;
 
     private static bool IsExpressionTree(ITypeSymbol? type) =>
         type.FullName() is "System.Linq.Expressions.Expression" or "System.Linq.Expressions.LambdaExpression";
@@ -33,17 +45,17 @@ internal static class MissingAttributes
             ? CallIn(body.ChildOperations.FirstOrDefault())
             : body as IInvocationOperation;
 
-    private static bool MayHaveAttribute(IInvocationOperation call)
+    private static bool MayHave(IInvocationOperation call, string attribute)
     {
         var method = call.TargetMethod;
 
         // The attribute may be on an implementation or an override in another project.
-        if (method.IsAbstract || method.IsVirtual || method.IsOverride || HasAttribute(method)) return true;
+        if (method.IsAbstract || method.IsVirtual || method.IsOverride || Has(method, attribute)) return true;
         if (method.IsStatic) return false;
         return call.Instance is not IParameterReferenceOperation { Type: INamedTypeSymbol type }
-            || type.AllInterfaces.SelectMany(contract => contract.GetMembers(method.Name)).Any(HasAttribute);
+            || type.AllInterfaces.SelectMany(contract => contract.GetMembers(method.Name)).Any(one => Has(one, attribute));
     }
 
-    private static bool HasAttribute(ISymbol method) => method.GetAttributes().Any(static attribute =>
-        attribute.AttributeClass.FullName() is "Swim.Client.SwimTaskAttribute" or "Swim.Client.Workflows.SwimWorkflowAttribute");
+    private static bool Has(ISymbol method, string attribute) =>
+        method.GetAttributes().Any(one => one.AttributeClass.FullName() == attribute);
 }

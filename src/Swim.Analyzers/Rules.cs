@@ -59,10 +59,30 @@ internal static class Rules
     public static readonly DiagnosticDescriptor MissingAttribute = Create(
         "SWIM016", "A handler has no [SwimTask] attribute", "is not a handler, so this call fails at run time", DiagnosticSeverity.Info);
 
+    public static readonly DiagnosticDescriptor WaitInHandler = Create(
+        "SWIM017", "A signal handler waits for a condition", "is called in a signal handler, which blocks the run",
+        DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor ConditionWithEffect = Create(
+        "SWIM018", "A condition has a side effect", "is called in a condition, so it runs each time that Swim evaluates the condition",
+        DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor TimeInCondition = Create(
+        "SWIM019", "A condition waits for a time", "reads the time, but Swim doesn't evaluate it again when time passes",
+        DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor RepeatedHandler = Create(
+        "SWIM020", "A signal handler is registered in a loop", "gets a second handler when the loop repeats, which blocks the run",
+        DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor NoWorkflowMethod = Create(
+        "SWIM021", "A run needs a workflow method", "is not a workflow method, so it can't start a run", DiagnosticSeverity.Warning);
+
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, NewId, Random, Timer, OtherThread, ConfigureAwait, Blocking, AsyncVoid, InputOutput, AbandonedWait,
         PoolCompletion, UnawaitedStep, SkippedCleanup, InvalidStep, StaleRace, MissingAttribute,
+        WaitInHandler, ConditionWithEffect, TimeInCondition, RepeatedHandler, NoWorkflowMethod,
     ];
 
     private static DiagnosticDescriptor Create(string id, string title, string harm, DiagnosticSeverity severity = DiagnosticSeverity.Error) =>

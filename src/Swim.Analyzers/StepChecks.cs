@@ -69,6 +69,7 @@ internal static class StepChecks
         "CallAsync" when LacksCleanup(step) => "Set Cleanup = true in its options",
         "DelayAsync" or "DelayUntilAsync" => "Use CleanupDelayAsync",
         "WaitForAsync" or "TryWaitForAsync" => "Move it into a child workflow, and call that with Cleanup = true",
+        Callbacks.WaitUntil => "Move it out of the cleanup code, or skip it if the run's CancellationToken is cancelled",
         _ => null,
     };
 

@@ -41,6 +41,10 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
             var remedy = ban.Remedy.Replace("wf.", $"{ContextName.At(use) ?? "WorkflowContext"}.");
             context.ReportDiagnostic(Diagnostic.Create(ban.Rule, use.Syntax.GetLocation(), $"'{member.ShortName()}'", remedy));
         }
+        else if (CallbackChecks.Check(use, context.ContainingSymbol, scope) is { } mistake)
+        {
+            context.ReportDiagnostic(mistake);
+        }
         else if (AbandonedWaits.IsWait(member) && scope.IsCallOfContext(use)
             && AbandonedWaits.RemedyFor((IInvocationOperation)use) is { } remedy)
         {

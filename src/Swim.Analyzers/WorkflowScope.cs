@@ -8,18 +8,19 @@ namespace Swim.Analyzers;
 internal sealed class WorkflowScope
 {
     public const string ContextType = "Swim.Client.Workflows.WorkflowContext";
-
-    private const string WorkflowAttribute = "Swim.Client.Workflows.SwimWorkflowAttribute";
-    private const string HandlerAttribute = "Swim.Client.SwimTaskAttribute";
+    public const string WorkflowAttribute = "Swim.Client.Workflows.SwimWorkflowAttribute";
+    public const string HandlerAttribute = "Swim.Client.SwimTaskAttribute";
 
     private readonly INamedTypeSymbol _context;
     private readonly ConcurrentDictionary<ISymbol, bool> _members = new(SymbolEqualityComparer.Default);
 
-    private WorkflowScope(INamedTypeSymbol context) => _context = context;
+    private WorkflowScope(INamedTypeSymbol context, Callbacks callbacks) => (_context, Callbacks) = (context, callbacks);
+
+    public Callbacks Callbacks { get; }
 
     /// <summary>Returns null if the compilation does not know the client.</summary>
     public static WorkflowScope? Of(Compilation compilation) =>
-        compilation.GetTypeByMetadataName(ContextType) is { } context ? new(context) : null;
+        compilation.GetTypeByMetadataName(ContextType) is { } context ? new(context, new Callbacks(compilation)) : null;
 
     public static bool IsWorkflowMethod(ISymbol? member) => HasAttribute(member, WorkflowAttribute);
 
@@ -63,7 +64,7 @@ internal sealed class WorkflowScope
 
     private bool ContainsMember(ISymbol member)
     {
-        if (member is IMethodSymbol method && TakesContext(method)) return true;
+        if (member is IMethodSymbol method && (TakesContext(method) || Callbacks.Contains(method))) return true;
         if (member.IsStatic || member.ContainingType is not { } type) return false;
         if (IsContext(type.ExtensionParameter?.Type)) return true;
         return type.InstanceConstructors.Any(TakesContext) && (ServesOnlyWorkflows(type) || IsWorkflowMethod(member));
