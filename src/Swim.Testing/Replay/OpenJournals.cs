@@ -18,6 +18,22 @@ internal sealed class OpenJournals(SwimClient client, string @namespace, Func<st
 
     public async IAsyncEnumerable<JournalFile> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
     {
+        // All pages are listed first, because a run that continues between two pages may appear on neither.
+        var listed = await ListAsync(cancel).ConfigureAwait(false);
+        var chains = new ChainDownload(client, @namespace, listed);
+        foreach (var some in listed.Chunk(ReadsAtOnce))
+        {
+            var found = await Task.WhenAll(some.Select(id => FindAsync(chains, id, cancel))).ConfigureAwait(false);
+            foreach (var journal in found.SelectMany(static journals => journals)) yield return journal;
+        }
+    }
+
+    // Any step may have an undo, so every top-level run counts as having some. That leaves out the jobs, which may be very many.
+    private static bool MayBeMethod(WorkflowSummary listed) => listed.ParentId.Length > 0 || listed.Details?.HasUndos != false;
+
+    private async Task<List<string>> ListAsync(CancellationToken cancel)
+    {
+        var listed = new List<string>();
         // The list also has the children that clean up after their step was cancelled. Names are no filter, since documents choose them.
         var request = new ListWorkflowsRequest
         {
@@ -31,37 +47,32 @@ internal sealed class OpenJournals(SwimClient client, string @namespace, Func<st
         {
             var page = await client.ListAsync(request, cancel).ConfigureAwait(false);
             IsIncomplete |= page.Incomplete;
-            foreach (var some in page.Workflows.Where(MayBeMethod).Chunk(ReadsAtOnce))
-            {
-                var journals = await Task.WhenAll(some.Select(one => FindAsync(one.WorkflowId, cancel))).ConfigureAwait(false);
-                foreach (var journal in journals.OfType<JournalFile>()) yield return journal;
-            }
-
+            listed.AddRange(page.Workflows.Where(MayBeMethod).Select(static one => one.WorkflowId));
             request.PageToken = page.NextPageToken;
         }
         while (request.PageToken.Length > 0);
+        return listed;
     }
 
-    // Any step may have an undo, so every top-level run counts as having some. That leaves out the jobs, which may be very many.
-    private static bool MayBeMethod(WorkflowSummary listed) => listed.ParentId.Length > 0 || listed.Details?.HasUndos != false;
-
-    // Returns null for an ignored method, a workflow of another kind, and one that was deleted since it was listed.
-    private async Task<JournalFile?> FindAsync(string id, CancellationToken cancel)
+    // Returns nothing for an ignored method, a workflow of another kind, and one that was deleted since it was listed.
+    private async Task<List<JournalFile>> FindAsync(ChainDownload chains, string id, CancellationToken cancel)
     {
         try
         {
-            var journal = await JournalDownload.ReadAsync(client, @namespace, id, cancel).ConfigureAwait(false);
-            if (isIgnored(journal.Run.Tool)) return null;
-            return journalsOnly ? journal : await new PendingDownload(client, journal, cancel).AddAsync().ConfigureAwait(false);
+            var journals = await chains.ReadAsync(id, cancel).ConfigureAwait(false);
+            journals.RemoveAll(journal => isIgnored(journal.Run.Tool));
+            if (journalsOnly) return journals;
+            foreach (var journal in journals) await new PendingDownload(client, journal, cancel).AddAsync().ConfigureAwait(false);
+            return journals;
         }
         catch (SwimException refusal) when (refusal is { Code: "NOT_A_METHOD" } or { Status: StatusCode.NotFound })
         {
-            return null;
+            return [];
         }
         catch (SwimException refusal) when (refusal.Status == StatusCode.Unavailable)
         {
             IsIncomplete = true;
-            return null;
+            return [];
         }
     }
 }

@@ -1,11 +1,12 @@
 using System.Reflection;
 using Swim.Client.Flows;
 using Swim.Client.Flows.Compiling;
+using Swim.Client.Workflows;
 using Swim.Client.Workflows.Replay;
 
 namespace Swim.Testing.Replay;
 
-/// <summary>Finds the types as which a workflow method may read a signal that it hasn't received yet.</summary>
+/// <summary>Finds the types as which a workflow method may read a signal or request that it hasn't received yet.</summary>
 internal sealed class SignalTypes(Type workflow, IEnumerable<Step> steps)
 {
     private ILookup<string, Type> ByName => field ??= steps.Where(static step => step.IsWaitForEvent)
@@ -19,7 +20,7 @@ internal sealed class SignalTypes(Type workflow, IEnumerable<Step> steps)
         from member in WorkflowCode.MembersUsedBy(type)
         let signal = EventIn(member)
         where signal is not null
-        select (signal.ToString()!, signal.GetType().GenericTypeArguments[0]);
+        select (signal.ToString()!, PayloadOf(signal.GetType())!);
 
     private static object? EventIn(MemberInfo? member)
     {
@@ -40,5 +41,12 @@ internal sealed class SignalTypes(Type workflow, IEnumerable<Step> steps)
         }
     }
 
-    private static bool IsEvent(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(SwimEvent<>);
+    private static bool IsEvent(Type type) => PayloadOf(type) is not null;
+
+    private static Type? PayloadOf(Type type)
+    {
+        var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : null;
+        if (definition == typeof(SwimEvent<>) || definition == typeof(SwimRequest<,>)) return type.GenericTypeArguments[0];
+        return definition == typeof(SwimRequest<>) ? typeof(NoResult) : null;
+    }
 }

@@ -16,18 +16,23 @@ internal sealed class PendingDownload(SwimClient client, JournalFile journal, Ca
 
     private readonly string _namespace = journal.Run.Namespace;
     private readonly string _id = journal.Run.WorkflowId;
-    private readonly PendingWork _pending = new();
+    private readonly PendingWork _pending = journal.Pending ?? new();
 
     /// <summary>Adds it to the journal. If there is nothing to add, the journal keeps the format that older packages read.</summary>
     public async Task<JournalFile> AddAsync()
     {
         var run = await client.GetAsync(_id, _namespace, cancel: cancel).ConfigureAwait(false);
         var method = run.Tasks.FirstOrDefault(task => task.Tool == journal.Run.Tool)?.Id;
-        _pending.StartedByDocument = method is not (JobDocument.TaskId or StepDocument.TaskId);
+
+        // A successor that is known only from its predecessor's last decision already has its arguments.
+        var hasArguments = _pending.ArgumentsJson.Length > 0;
+        _pending.StartedByDocument = !hasArguments && method is not (JobDocument.TaskId or StepDocument.TaskId);
         if (!run.State.HasEnded())
         {
-            if (journal.Decisions.Count > 0) await ReadStepsAsync().ConfigureAwait(false);
-            else _pending.ArgumentsJson = (await FindInputAsync(_id, method ?? "").ConfigureAwait(false))?.ArgumentsJson ?? "";
+            if (journal.Decisions.Count > 0)
+                await ReadStepsAsync().ConfigureAwait(false);
+            else if (!hasArguments)
+                _pending.ArgumentsJson = (await FindInputAsync(_id, method ?? "").ConfigureAwait(false))?.ArgumentsJson ?? "";
             await ReadSignalsAsync().ConfigureAwait(false);
         }
 

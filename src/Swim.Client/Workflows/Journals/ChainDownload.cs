@@ -1,0 +1,41 @@
+using System.Collections.Concurrent;
+using Swim.V1;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
+
+namespace Swim.Client.Workflows.Journals;
+
+/// <summary>
+/// Reads the journals of listed runs. A run may continue after it was listed, so its successor is read too. Otherwise a busy entity
+/// could escape a check. This class is thread-safe.
+/// </summary>
+internal sealed class ChainDownload(SwimClient client, string @namespace, IEnumerable<string> listed)
+{
+    private readonly ConcurrentDictionary<string, bool> _known = new(listed.Distinct().Select(static id => KeyValuePair.Create(id, true)));
+
+    /// <summary>The number of successors to read for one run, because an entity may continue faster than they can be read.</summary>
+    public int SuccessorsMax { get; init; } = 8;
+
+    /// <summary>Returns the journal of a run, followed by those of its successors that are neither listed nor read already.</summary>
+    /// <exception cref="SwimException">As <c>GetJournal</c> in workers.proto says, or no server answered.</exception>
+    public async Task<List<JournalFile>> ReadAsync(string workflowId, CancellationToken cancel)
+    {
+        List<JournalFile> journals = [await JournalDownload.ReadAsync(client, @namespace, workflowId, cancel).ConfigureAwait(false)];
+        while (journals[^1] is { Decisions: [.., { Commands: [.., { Kind: Kind.Continue } command, _] }], Run: var run })
+        {
+            var chain = (await client.GetAsync(run.WorkflowId, @namespace, cancel: cancel).ConfigureAwait(false)).Chain;
+            if (chain is not { NextId.Length: > 0 } || journals.Count > SuccessorsMax) return [.. journals, SuccessorOf(run, command)];
+            if (!_known.TryAdd(chain.NewestId, true)) break;
+            journals.Add(await JournalDownload.ReadAsync(client, @namespace, chain.NewestId, cancel).ConfigureAwait(false));
+        }
+
+        return journals;
+    }
+
+    // Describes a successor that can't be read, as a run that hasn't started. It keeps the ID of the run that holds its signals.
+    private static JournalFile SuccessorOf(JournalRun run, DecisionCommand command) => new()
+    {
+        SwimJournal = JournalText.FormatWithPending,
+        Run = new JournalRun(run) { Tool = command.Name },
+        Pending = new PendingWork { ArgumentsJson = command.Json },
+    };
+}
