@@ -130,6 +130,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     /// <summary>Waits until the cluster is idle.</summary>
     /// <returns>A task that completes when the cluster is idle.</returns>
     /// <exception cref="TimeoutException">A handler didn't return within <see cref="SwimTestOptions.HandlerPatience"/>.</exception>
+    /// <exception cref="InvalidOperationException">A workflow method is blocked, or keeps continuing without waiting.</exception>
     /// <remarks>
     /// By default, the clock doesn't skip ahead to delays, timeouts or occurrences of recurring jobs. Use <see cref="AdvanceAsync"/> to
     /// reach them.

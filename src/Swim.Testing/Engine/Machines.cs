@@ -26,6 +26,7 @@ internal sealed class Machines
     // Within this time the members have noticed a change, and have repaired their replicas.
     private readonly TimeSpan _settling;
     private Action<SimNode> _onStarted = static _ => { };
+    private long _recoversUntil;
 
     public Machines(Setting setting)
     {
@@ -46,6 +47,7 @@ internal sealed class Machines
         };
         LogTo(setting.Services.GetRequiredService<ILoggerFactory>());
         _cluster.Notices.Watch += FailIfBlocked;
+        _cluster.World.Observers.Add(Chains);
     }
 
     public event Action<int>? Killed;
@@ -55,6 +57,11 @@ internal sealed class Machines
     public Timeline Timeline => _cluster.Timeline;
 
     public Pace Pace { get; }
+
+    public EndlessChains Chains { get; } = new();
+
+    /// <summary>True while a crash or partition is in effect that ends without the test doing anything.</summary>
+    public bool IsRecovering => Pace.Ticks < _recoversUntil;
 
     /// <summary>Starts all nodes. <paramref name="onStarted"/> is told of each start, also of later ones.</summary>
     public void Boot(Action<SimNode> onStarted)
@@ -140,6 +147,7 @@ internal sealed class Machines
     private void Later(TimeSpan after, Action act)
     {
         Pace.KeepRunning(after + _settling);
+        _recoversUntil = Math.Max(_recoversUntil, Pace.Ticks + (after + _settling).Ticks);
         _cluster.Post(EventKind.Fault, -1, after, act);
     }
 

@@ -98,7 +98,7 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
         var end = await setting.Services.GetRequiredService<AttemptRunner>().RunAsync(task, _name, outbox, stop).ConfigureAwait(false);
         end.Token = token;
         var result = await ResultOfAsync(end).ConfigureAwait(false);
-        return () => OnReturned(task, outbox, result);
+        return () => OnReturned(task, outbox, result, end.Decided);
     }
 
     private Task<ResultInput> ResultOfAsync(V1.WorkerMessage end) => end switch
@@ -108,9 +108,10 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
         _ => Task.FromResult((ResultInput)WorkerMapping.FromProto(end)!),
     };
 
-    private void OnReturned(V1.Assignment task, AttemptOutbox outbox, ResultInput result)
+    private void OnReturned(V1.Assignment task, AttemptOutbox outbox, ResultInput result, V1.DecisionAnswer? decided)
     {
         if (_life.IsOver) return;
+        if (decided is not null) machines.Chains.OnDecided(task, decided);
         SendNotes(outbox);
         After(_prng.Between(TimeSpan.Zero, ResultDelayMax), () => _stream.Send(_secrets.Guard(result)));
         machines.Pace.KeepRunning(2 * ResultDelayMax);

@@ -1,0 +1,40 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Primitives;
+using Swim.Simulation;
+using CommandKind = Swim.V1.DecisionCommand.Types.Kind;
+using InputKind = Swim.V1.DecisionInput.Types.Kind;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>Fails the test if a workflow keeps continuing as a new run without waiting, because the cluster would never be idle.</summary>
+internal sealed class EndlessChains : IObserver
+{
+    private const int EmptyRunsMax = 250;
+
+    // An empty run has received no signal, called nothing and waited for nothing. For each run that is empty so far, this is the number of
+    // runs since the last one in its chain that was not, including itself.
+    private readonly Dictionary<string, int> _emptyRuns = [];
+
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind != CellKind.Successor || cell.Key.Subkey != SuccessorLink.Next) return;
+        _emptyRuns.Remove(cell.Key.Workflow.ToString(), out var count);
+        _emptyRuns.TryAdd(SuccessorLink.Of(cell).Id.ToString(), count + 1);
+    }
+
+    /// <exception cref="InvalidOperationException">The decision continues a chain that has had too many empty runs in a row.</exception>
+    public void OnDecided(V1.Assignment task, V1.DecisionAnswer answer)
+    {
+        if (task.Decide.Inputs.Any(static input => input.Kind == InputKind.Event) || answer.Commands.Any(TakesTime))
+            _emptyRuns.Remove(task.WorkflowId);
+        if (_emptyRuns.GetValueOrDefault(task.WorkflowId) < EmptyRunsMax) return;
+        if (answer.Commands is not [.., { Kind: CommandKind.Continue } command, _]) return;
+        throw new InvalidOperationException(
+            $"{task.Tool} has continued as a new run {EmptyRunsMax} times in a row at {command.Source}, without waiting for a step, a "
+            + "signal or a time. Check that its condition is false, and that its deadline hasn't passed, when a new run starts.");
+
+        bool TakesTime(V1.DecisionCommand one) => one.Kind == CommandKind.Call
+            || (one.Kind == CommandKind.Wait && (one.DeadlineUnixMs == 0 || one.DeadlineUnixMs > task.Decide.TimeUnixMs));
+    }
+}
