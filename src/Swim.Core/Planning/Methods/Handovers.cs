@@ -39,7 +39,8 @@ internal sealed class Handovers(CellStore store, RunWriter writes, Proposer prop
         if (store.Find(successorId)?.IsComplete != true) WriteSuccessor(run, successorId);
         CopySignals(run, successorId, handover);
         if (handover.Uncopied.Count > 0) agenda.Soon(run, method.Task.Index);
-        else if (store.Find(successorId) is { Method: not null } successor) Confirm(run.Id, successor, handover, then: HandoverStage.Linking);
+        else if (store.Find(successorId) is { Method: not null } successor)
+            Confirm(run.Id, successor, handover, then: HandoverStage.Linking);
         else agenda.Later(run.Id, Agenda.Timer);
     }
 
