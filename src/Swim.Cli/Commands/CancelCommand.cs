@@ -41,12 +41,13 @@ internal static class CancelCommand
             var workflow = run.Client.Workflow(workflowId, id.Namespace(parsed));
             var asking = (parsed.GetValue(force), parsed.GetValue(keep)) switch
             {
-                (true, var keeps) => StateAfterAsync(workflow.ForceCancelAsync(keeps, limit), workflow, limit),
-                (_, true) => StateAfterAsync(workflow.CancelKeepingEffectsAsync(limit), workflow, limit),
-                _ => run.Client.CancelAsync(workflowId, workflow.Namespace, limit),
+                (true, var keeps) => StateAfterAsync(run, workflow.ForceCancelAsync(keeps, limit), workflow, limit),
+                (_, true) => StateAfterAsync(run, workflow.CancelKeepingEffectsAsync(limit), workflow, limit),
+                _ => CancelAsync(run, workflow, limit),
             };
-            var answer = await run.AskAsync(asking).ConfigureAwait(false);
-            run.Print(answer, (writer, shown) => writer.WriteLine(Printable.Line($"{workflowId}  is {StateWord.Of(shown.State)}")));
+            var (cancelledId, answer) = await run.AskAsync(asking).ConfigureAwait(false);
+            var line = ChainText.OutcomeLine(workflowId, cancelledId, $"is {StateWord.Of(answer.State)}");
+            run.Print(answer, (writer, _) => writer.WriteLine(line));
             return ExitCode.Ok;
         }, cancel));
         return command;
@@ -66,9 +67,21 @@ internal static class CancelCommand
         return ExitCode.Ok;
     }
 
-    private static async Task<V1.CancelWorkflowResponse> StateAfterAsync(Task change, WorkflowHandle workflow, CancellationToken cancel)
+    // If the run has continued as a new run, the node cancels the newest run. These two methods return the ID of the cancelled run.
+    private static async Task<(string Id, V1.CancelWorkflowResponse Answer)> CancelAsync(
+        CommandRun run, WorkflowHandle workflow, CancellationToken cancel)
+    {
+        var answer = await run.Client.CancelAsync(workflow.Id, workflow.Namespace, cancel).ConfigureAwait(false);
+        if (run.IsJson) return (workflow.Id, answer);
+        return (await ChainLookup.NewestIdAsync(run, workflow.Id, workflow.Namespace, cancel).ConfigureAwait(false), answer);
+    }
+
+    private static async Task<(string Id, V1.CancelWorkflowResponse Answer)> StateAfterAsync(
+        CommandRun run, Task change, WorkflowHandle workflow, CancellationToken cancel)
     {
         await change.ConfigureAwait(false);
-        return new() { State = (await workflow.StatusAsync(cancel).ConfigureAwait(false)).State };
+        var id = await ChainLookup.NewestIdAsync(run, workflow.Id, workflow.Namespace, cancel).ConfigureAwait(false);
+        var cancelled = await run.Client.Workflow(id, workflow.Namespace).StatusAsync(cancel).ConfigureAwait(false);
+        return (id, new() { State = cancelled.State });
     }
 }

@@ -22,6 +22,9 @@ internal static class ExplainCommand
             var names = new NodeNames(run.Client);
             if (!run.IsJson) await names.LearnAsync(limit).ConfigureAwait(false);
             run.Print(answer, (writer, shown) => Write(writer, shown, names.Of));
+            if (run.IsJson || answer.State != WorkflowState.Succeeded) return ExitCode.Ok;
+            var chain = await ChainLookup.FindAsync(run, workflowId, id.Namespace(parsed), limit).ConfigureAwait(false);
+            ChainText.WriteLater(run.Terminal.Out, chain, command.Name, id.Namespace(parsed));
             return ExitCode.Ok;
         }, cancel));
         return command;

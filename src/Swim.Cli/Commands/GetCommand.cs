@@ -84,6 +84,7 @@ internal sealed class GetCommand
             var waits = parsed.GetValue(_wait);
             var reading = waits ? WorkflowOutcome.EndAsync(run, id, space, limit) : run.AskAsync(run.Client.GetAsync(id, space, cancel: limit));
             var workflow = await reading.ConfigureAwait(false);
+            workflow.Chain = await ChainLookup.WithNewestAsync(run, workflow.Chain, space, limit).ConfigureAwait(false);
             await _steps.AddStepsAsync(run, parsed, workflow, limit).ConfigureAwait(false);
             await WorkflowOutcome.ShowAsync(run, workflow, _wide.IsOn(run, parsed), limit).ConfigureAwait(false);
             if (waits) return WorkflowOutcome.CodeOf(workflow);

@@ -23,7 +23,13 @@ internal static class HistoryCommand
             var history = await run.AskAsync(ReadAsync(run.Client, request, limit)).ConfigureAwait(false);
             var names = new NodeNames(run.Client);
             if (!run.IsJson) await names.LearnAsync(limit).ConfigureAwait(false);
-            run.Print(history, (writer, shown) => Write(writer, shown, names.Of));
+            var chain = run.IsJson ? null : await ChainLookup.FindAsync(run, workflowId, request.Namespace, limit).ConfigureAwait(false);
+            run.Print(history, (writer, shown) =>
+            {
+                ChainText.WriteEarlier(writer, chain);
+                Write(writer, shown, names.Of);
+                ChainText.WriteLater(writer, chain, command.Name, request.Namespace);
+            });
             return ExitCode.Ok;
         }, cancel));
         return command;

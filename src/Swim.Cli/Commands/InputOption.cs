@@ -21,6 +21,9 @@ internal sealed class InputOption
     /// <summary>True where it comes from standard input.</summary>
     public bool IsStandardInput(ParseResult parsed) => parsed.GetValue(_input) == StandardInput;
 
+    /// <summary>Returns the option's value as the user typed it, or null.</summary>
+    public string? ArgumentOf(ParseResult parsed) => parsed.GetValue(_input);
+
     /// <summary>The input as JSON; empty where none is given.</summary>
     /// <exception cref="BadInputException">It cannot be read.</exception>
     public async Task<string> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swim.Cli.Output;
 using Swim.Client;
 using Swim.V1;
 
@@ -10,20 +11,20 @@ internal static class OperateCommands
     public static Option<string> ReasonOption() => new("--reason") { Description = "Reason to record in the history.", HelpName = "TEXT" };
 
     public static Command Pause(CommandRunner runner) => Create(
-        new("pause", "Pauses a workflow. Running tasks finish, but no new tasks start."), runner, ReasonOption(),
+        new("pause", "Pauses a workflow. Running tasks finish, but no new tasks start."), runner, ReasonOption(), followsChain: true,
         static (client, request, cancel) => client.PauseAsync(request, cancel));
 
     public static Command Resume(CommandRunner runner) => Create(
-        new("resume", "Resumes a paused workflow."), runner, ReasonOption(),
+        new("resume", "Resumes a paused workflow."), runner, ReasonOption(), followsChain: true,
         static (client, request, cancel) => client.ResumeAsync(request, cancel));
 
     public static Command Delete(CommandRunner runner) => Create(
-        new("delete", "Deletes a finished workflow, with its results and history."), runner, null,
+        new("delete", "Deletes a finished workflow, with its results and history."), runner, null, followsChain: false,
         static (client, request, cancel) =>
             client.DeleteAsync(new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId }, cancel));
 
     private static Command Create(
-        Command command, CommandRunner runner, Option<string>? reason,
+        Command command, CommandRunner runner, Option<string>? reason, bool followsChain,
         Func<SwimClient, PauseWorkflowRequest, CancellationToken, Task<OperationResponse>> ask)
     {
         var id = new WorkflowIdArgument(command);
@@ -37,7 +38,11 @@ internal static class OperateCommands
                 Reason = reason is null ? "" : parsed.GetValue(reason) ?? "",
             };
             var answer = await run.AskAsync(ask(run.Client, request, limit)).ConfigureAwait(false);
-            run.Print(answer, (writer, _) => writer.WriteLine($"{request.WorkflowId}  is {command.Name}d"));
+            var affectedId = followsChain && !run.IsJson
+                ? await ChainLookup.NewestIdAsync(run, request.WorkflowId, request.Namespace, limit).ConfigureAwait(false)
+                : request.WorkflowId;
+            var line = ChainText.OutcomeLine(request.WorkflowId, affectedId, $"is {command.Name}d");
+            run.Print(answer, (writer, _) => writer.WriteLine(line));
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -15,7 +15,28 @@ internal static class SignalCommand
         var name = new Argument<string>("EVENT") { Description = "Name of the event that the workflow waits for." };
         command.Add(name);
         var payload = new InputOption(command, "--payload", "the waiting task's output");
-        return Sending(command, runner, id, parsed => parsed.GetRequiredValue(name), payload.ReadAsync);
+        var key = KeyOption();
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Waits for the workflow method's reply and prints it; exit code 1 if the reply is an error.",
+        };
+        command.Add(key);
+        command.Add(wait);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: parsed.GetValue(wait), async (run, limit) =>
+        {
+            var request = new SignalWorkflowRequest
+            {
+                Namespace = id.Namespace(parsed),
+                Name = parsed.GetRequiredValue(name),
+                EventId = parsed.GetValue(key) ?? "",
+                PayloadJson = await payload.ReadAsync(parsed, run.Terminal, limit).ConfigureAwait(false),
+                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+            };
+            return parsed.GetValue(wait)
+                ? await ReplyWait.RunAsync(run, request, payload.ArgumentOf(parsed), limit).ConfigureAwait(false)
+                : await SendAsync(run, request, limit).ConfigureAwait(false);
+        }, cancel));
+        return command;
     }
 
     public static Command CreateApprove(CommandRunner runner)
@@ -29,38 +50,40 @@ internal static class SignalCommand
         var reject = new Option<bool>("--reject") { Description = "Rejects the request: the waiting task fails with REJECTED." };
         var comment = new Option<string?>("--comment") { Description = "Comment to store with the decision.", HelpName = "TEXT" };
         var command = new Command("approve", "Approves or rejects a workflow that is waiting for approval.") { name, reject, comment };
-        return Sending(command, runner, new WorkflowIdArgument(command), parsed => parsed.GetRequiredValue(name), (parsed, _, _) =>
-            System.Threading.Tasks.Task.FromResult(AnswerOf(!parsed.GetValue(reject), parsed.GetValue(comment) ?? "")));
-    }
-
-    private static string AnswerOf(bool approved, string comment) =>
-        new JsonObject { ["approved"] = approved, ["by"] = Environment.UserName, ["comment"] = comment }.ToJsonString();
-
-    private static Command Sending(
-        Command command, CommandRunner runner, WorkflowIdArgument id, Func<ParseResult, string> name,
-        Func<ParseResult, Terminal, CancellationToken, Task<string>> payload)
-    {
-        var key = new Option<string?>("--key")
-        {
-            Description = "ID of the event. Duplicates with the same ID are ignored.",
-            HelpName = "KEY",
-        };
+        var id = new WorkflowIdArgument(command);
+        var key = KeyOption();
         command.Add(key);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
             var request = new SignalWorkflowRequest
             {
                 Namespace = id.Namespace(parsed),
-                Name = name(parsed),
+                Name = parsed.GetRequiredValue(name),
                 EventId = parsed.GetValue(key) ?? "",
-                PayloadJson = await payload(parsed, run.Terminal, limit).ConfigureAwait(false),
+                PayloadJson = AnswerOf(!parsed.GetValue(reject), parsed.GetValue(comment) ?? ""),
                 WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
             };
-            var answer = await run.AskAsync(run.Client.SignalAsync(request, limit)).ConfigureAwait(false);
-            var verb = answer.Existing ? "already had" : "has";
-            run.Print(answer, (writer, _) => writer.WriteLine(Printable.Line($"{request.WorkflowId}  {verb} the event '{request.Name}'")));
-            return ExitCode.Ok;
+            return await SendAsync(run, request, limit).ConfigureAwait(false);
         }, cancel));
         return command;
+    }
+
+    private static string AnswerOf(bool approved, string comment) =>
+        new JsonObject { ["approved"] = approved, ["by"] = Environment.UserName, ["comment"] = comment }.ToJsonString();
+
+    private static Option<string?> KeyOption() => new("--key")
+    {
+        Description = "ID of the event. Duplicates with the same ID are ignored.",
+        HelpName = "KEY",
+    };
+
+    private static async Task<int> SendAsync(CommandRun run, SignalWorkflowRequest request, CancellationToken cancel)
+    {
+        var answer = await run.AskAsync(run.Client.SignalAsync(request, cancel)).ConfigureAwait(false);
+        // An older node doesn't name the run that took the signal.
+        var receiver = answer.WorkflowId.Length > 0 ? answer.WorkflowId : request.WorkflowId;
+        var outcome = $"{(answer.Existing ? "already had" : "has")} the event '{request.Name}'";
+        run.Print(answer, (writer, _) => writer.WriteLine(ChainText.OutcomeLine(request.WorkflowId, receiver, outcome)));
+        return ExitCode.Ok;
     }
 }

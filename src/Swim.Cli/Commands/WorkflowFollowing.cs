@@ -39,6 +39,7 @@ internal static class WorkflowFollowing
 
         if (last.Tasks.Any(task => task.Executor.Length > 0 && !names.Knows(task.Executor))) await names.LearnAsync(cancel).ConfigureAwait(false);
         view.Finish(last);
+        await AddChainAsync(run, last, cancel).ConfigureAwait(false);
         WorkflowText.WriteOutcome(run.Terminal.Out, last);
         return last;
     }
@@ -62,8 +63,17 @@ internal static class WorkflowFollowing
             last = workflow;
         }
 
-        if (!run.IsJson) await WorkflowOutcome.ShowAsync(run, last, isWide: false, cancel).ConfigureAwait(false);
+        if (run.IsJson) return last;
+        await AddChainAsync(run, last, cancel).ConfigureAwait(false);
+        await WorkflowOutcome.ShowAsync(run, last, isWide: false, cancel).ConfigureAwait(false);
         return last;
+    }
+
+    // The changes that a watch streams don't include the chain.
+    private static async Task AddChainAsync(CommandRun run, Workflow workflow, CancellationToken cancel)
+    {
+        if (workflow is { Method: not null, State: WorkflowState.Succeeded })
+            workflow.Chain = await ChainLookup.FindAsync(run, workflow.WorkflowId, workflow.Namespace, cancel).ConfigureAwait(false);
     }
 
     private static void WriteChanges(TextWriter writer, Workflow before, Workflow now)

@@ -1,5 +1,6 @@
 using Swim.Client;
 using Swim.Node.Drawing;
+using Swim.Node.Web.Screens;
 using Swim.V1;
 using static System.FormattableString;
 
@@ -17,7 +18,7 @@ internal static class MethodText
         if (method.Steps.Count > 0) WriteTable(writer, method.Steps, workflow.Namespace);
         else if (method.Status.StepCount > 0) writer.WriteLine("No step matches.");
         if (method.Next > 0) writer.WriteLine(Invariant($"More steps follow: use --from {method.Next}, --limit, --open or --failed."));
-        WriteStatus(writer, method.Status);
+        WriteStatus(writer, method.Status, hasContinued: workflow.Chain is { NextId.Length: > 0 });
         if (workflow.Tasks is [.., { State: TaskState.Failed, Error: { } error }]) WriteError(writer, "failed with", error.Code, error.Message);
     }
 
@@ -26,7 +27,9 @@ internal static class MethodText
     {
         WriteTable(writer, [step], space);
         if (step.Arguments is { } arguments) writer.WriteLine(Printable.Line($"arguments {arguments.Json}"));
-        if (step.Result is { } result) writer.WriteLine(Printable.Line($"result {result.Json}"));
+        var label = RequestSteps.IsRequest(step) ? "payload" : "result";
+        if (step.Result is { } result) writer.WriteLine(Printable.Line($"{label} {result.Json}"));
+        if (step.Reply is { } reply) writer.WriteLine(Printable.Line($"reply {reply.Json}"));
         if (step.Error is { } error) WriteError(writer, "error", error.Code, error.Message);
     }
 
@@ -56,13 +59,15 @@ internal static class MethodText
 
     private static string CallOf(StepDetails step)
     {
-        var arguments = step.Arguments is null ? "" : $"({step.Arguments.Summary})";
-        var end = step.Error is { } error ? Printable.Line($"{error.Code}: {error.Message}", MessageShownMax) : step.Result?.Summary ?? "";
+        var arguments = RequestSteps.ArgumentsOf(step) is { } given ? $"({given.Summary})" : "";
+        var end = step.Error is { } error
+            ? Printable.Line($"{error.Code}: {error.Message}", MessageShownMax)
+            : RequestSteps.ResultOf(step)?.Summary ?? "";
         var outlook = StepWords.OutlookOf(step, Moment.Text);
-        return StepWords.NameOf(step) + arguments + (end.Length > 0 ? $" -> {end}" : "") + (outlook.Length > 0 ? $" ({outlook})" : "");
+        return RequestSteps.NameOf(step) + arguments + (end.Length > 0 ? $" -> {end}" : "") + (outlook.Length > 0 ? $" ({outlook})" : "");
     }
 
-    private static void WriteStatus(TextWriter writer, GetWorkflowStatusResponse status)
+    private static void WriteStatus(TextWriter writer, GetWorkflowStatusResponse status, bool hasContinued)
     {
         if (status.StatusJson.Length > 0) writer.WriteLine(Printable.Line($"status {status.StatusJson}"));
         foreach (var step in status.OpenSteps.Take(OpenShownMax))
@@ -72,7 +77,8 @@ internal static class MethodText
         }
 
         if (status.OpenStepCount > OpenShownMax) writer.WriteLine(Invariant($"waits for {status.OpenStepCount - OpenShownMax} more"));
-        if (status.UnreceivedEventCount > 0) writer.WriteLine(Printable.Line($"signals not received: {StepWords.UnreceivedOf(status)}"));
+        var fate = hasContinued ? "passed to the next run" : "not received";
+        if (status.UnreceivedEventCount > 0) writer.WriteLine(Printable.Line($"signals {fate}: {StepWords.UnreceivedOf(status)}"));
         foreach (var signal in status.UnreceivedEvents.Take(OpenShownMax))
             writer.WriteLine(Printable.Line($"  {StepWords.NameOf(signal)}"));
         foreach (var signal in status.DiscardedEvents.TakeLast(OpenShownMax))

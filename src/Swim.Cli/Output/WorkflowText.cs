@@ -26,6 +26,7 @@ public static class WorkflowText
         if (workflow.SubmittedBy.Length > 0) writer.WriteLine(Printable.Line($"submitted by {workflow.SubmittedBy}"));
         if (workflow.CancelledBy.Length > 0) writer.WriteLine(Printable.Line($"cancelled by {workflow.CancelledBy}"));
         if (workflow.ParentId.Length > 0) writer.WriteLine(Printable.Line($"child of {workflow.ParentId}"));
+        ChainText.WriteEarlier(writer, workflow.Chain);
         var labels = string.Join(", ", workflow.Labels.Select(static label => $"{label.Key}={label.Value}"));
         if (labels.Length > 0) writer.WriteLine(Printable.Line($"labels {labels}"));
         var tasks = isWide ? WrittenSteps.Of(workflow.Tasks) : workflow.Tasks;
@@ -87,6 +88,7 @@ public static class WorkflowText
             writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}{ShellText.NamespaceOption(workflow.Namespace)}"));
         RollbackText.Write(writer, workflow);
         writer.WriteLine(Outcome(workflow, counted));
+        ChainText.WriteLater(writer, workflow.Chain, "get", workflow.Namespace);
         var why = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";
         if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which {why}");
         if (workflow.OutputJson.Length > 0) writer.WriteLine(Output(workflow.OutputJson));

@@ -2,6 +2,7 @@ using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using static Swim.Cli.Output.ShellOption;
 
 namespace Swim.Cli.Quarantine;
 
@@ -14,18 +15,22 @@ internal static class ResubmitScript
     private const string Header = "#!/bin/sh\nset -e\ncd -- \"$(dirname -- \"$0\")\"\n";
 
     /// <summary>The script first looks for the original, because a key alone doesn't always prevent a duplicate.</summary>
+    /// <remarks>
+    /// A later run of a chain has the chain's state in its input, so it is submitted as the first run of a new chain. That would fork a
+    /// chain that the cluster still has, so the script also looks for the first run, which is kept for as long as the newest.
+    /// </remarks>
     public static string OfWorkflow(WorkflowId id, DefinitionValue submission)
     {
+        var firstRun = submission.Terms?.FirstRun;
+        var terms = firstRun is null
+            ? submission.Terms
+            : submission.Terms! with { After = null, EvenIfFailed = false, EvenIfCancelled = false };
         var scope = Option("namespace", submission.Namespace);
-        var key = Option("key", submission.Key.Length > 0 ? submission.Key : $"quarantined-{id}");
-        string[] options = [scope, key, .. OptionsOf(submission.Input, submission.Terms)];
+        var key = Option("key", submission.Key.Length > 0 ? submission.Key : $"quarantined-{firstRun ?? id}");
+        string[] options = [scope, key, .. OptionsOf(submission.Input, terms)];
         return Header
-            + $"error=$(swim get {id} {scope} --output=json \"$@\" 2>&1 >/dev/null) || true\n"
-            + "case $error in\n"
-            + "  *'\"code\":\"NOT_FOUND\"'*) ;;\n"
-            + $"  '' | *'\"code\":\"COLLECTED\"'*) echo 'Skipped {id}: the cluster already knows it.' >&2; exit 0 ;;\n"
-            + "  *) printf '%s\\n' \"$error\" >&2; exit 1 ;;\n"
-            + "esac\n"
+            + ExitIfKnown(id, scope, $"Skipped {id}: the cluster already knows it.")
+            + (firstRun is { } first ? ExitIfKnown(first, scope, $"Skipped {id}: the cluster knows its first run, {first}.") : "")
             + $"swim submit {DocumentFile} {string.Join(' ', options)} \"$@\"\n";
     }
 
@@ -38,6 +43,14 @@ internal static class ResubmitScript
             + $"swim schedule create {string.Join(' ', options)} \"$@\" -- {Quoted(schedule.Name)} {DocumentFile}\n"
             + (isPaused ? $"swim schedule pause {scope} \"$@\" -- {Quoted(schedule.Name)}\n" : "");
     }
+
+    private static string ExitIfKnown(WorkflowId id, string scope, string message) =>
+        $"error=$(swim get {id} {scope} --output=json \"$@\" 2>&1 >/dev/null) || true\n"
+        + "case $error in\n"
+        + "  *'\"code\":\"NOT_FOUND\"'*) ;;\n"
+        + $"  '' | *'\"code\":\"COLLECTED\"'*) echo {Quoted(message)} >&2; exit 0 ;;\n"
+        + "  *) printf '%s\\n' \"$error\" >&2; exit 1 ;;\n"
+        + "esac\n";
 
     private static IEnumerable<string> OptionsOf(ScheduleTiming timing)
     {
@@ -61,9 +74,4 @@ internal static class ResubmitScript
         if (terms.EvenIfCancelled) yield return "--even-if-cancelled";
         if (terms.MaxDelayMs > 0) yield return Option("max-delay", FormattableString.Invariant($"{terms.MaxDelayMs}ms"));
     }
-
-    private static string Option(string name, string value) => $"--{name}={Quoted(value)}";
-
-    // Keys and headers come from clients. Inside single quotes, the shell interprets nothing but the closing quote.
-    private static string Quoted(string value) => $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -98,7 +98,8 @@ internal static class ApiMethods
             Post(OneWorkflow + "/delete", "Deletes a finished workflow.")),
         new(Workflows, nameof(WorkflowsService.GetHistory), Role.Read, Get(OneWorkflow + "/history", "Returns what happened, in pages.")),
         new(Workflows, nameof(WorkflowsService.SignalWorkflow), Role.Submit,
-            Post(OneWorkflow + "/signal", "Sends an event. A JSON body is its payload.", [400, 404, 413, 415, 429, 503, 504]))
+            Post(OneWorkflow + "/signal", "Sends a signal. A JSON body is its payload. With wait_ms, also waits for the method's reply.",
+                [400, 404, 413, 415, 429, 503, 504]))
         { Answer = HttpAnswers.SignalAsync },
         new(Workflows, nameof(WorkflowsService.DiscardSignal), Role.Submit,
             Post(OneWorkflow + "/discard-signal", "Discards a signal that a workflow method has not received.")),

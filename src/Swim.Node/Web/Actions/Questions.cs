@@ -18,6 +18,7 @@ internal static class Questions
         "This is a child run. Tasks that wait for this event in its parent or in other children also receive it.";
     private const string OfMore = "More runs match than one action can take. Repeat the action for the rest, or use 'swim bulk'.";
     private const string OfMethod = "The method receives your response as the event's payload and decides how to continue.";
+    private const string OfChain = "This run has continued as a new run, so the action applies to the newest run of its chain.";
     private const string OfRetry = "Successful tasks don't run again, even if an on_failure or finally task reversed their work.";
 
     /// <summary>Null where the address asks for no action, or the screen has nothing to do it to.</summary>
@@ -60,6 +61,15 @@ internal static class Questions
         {
             var dialog = await ForEventAsync(visit, action, run, on).ConfigureAwait(false);
             return screen.Method is null ? dialog : dialog with { Effect = OfMethod, Notes = [] };
+        }
+
+        if (screen.Chain?.TargetOf(action) is { } newest)
+        {
+            return new Dialog(action, action.AppliesTo(newest) ? [LineOf(newest, new Target(newest.WorkflowId), "")] : [])
+            {
+                Notes = [OfChain],
+                HasUndos = newest.Details?.HasUndos == true,
+            };
         }
 
         if (action == PageAction.Discard)

@@ -30,6 +30,9 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
 
     public MethodSteps? MethodSteps { get; private init; }
 
+    /// <summary>It is null unless the run has continued as a new run, or continues an earlier run.</summary>
+    public ChainDetails? Chain { get; private init; }
+
     public bool IsJob => Steps is [{ Id: Jobs.TaskId }];
 
     public static async Task<RunScreen> ReadAsync(Visit visit)
@@ -39,7 +42,8 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
         var summary = SummaryOf(run, await visit.SummaryAsync(run.WorkflowId).ConfigureAwait(false));
         var steps = WrittenSteps.Of(run.Tasks);
         var sentence = await new RunSentence(visit, run, summary, steps).MakeAsync().ConfigureAwait(false);
-        var screen = new RunScreen(run, summary, steps, sentence);
+        var chain = await ChainDetails.ReadAsync(visit, run).ConfigureAwait(false);
+        var screen = new RunScreen(run, summary, steps, sentence) { Chain = chain };
         if (run.Method is not null)
         {
             var status = api.GetWorkflowStatusAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });

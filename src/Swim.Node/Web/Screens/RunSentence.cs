@@ -28,6 +28,8 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     {
         _ when summary.Details?.Block is { } block => OfBlock(block),
         { Rollback.Failed: > 0 } => OfFailedUndo(),
+        { State: WorkflowState.Succeeded, Chain: { NextId.Length: > 0 } chain } =>
+            $"Succeeded in {Took}, and continued as run {Texts.Number(chain.RunNumber + 1)}.",
         { State: WorkflowState.Succeeded } =>
             $"Succeeded in {SuccessTook}.{(run.OutputError.Length > 0 ? $" No output: {run.OutputError}" : "")}",
         { State: WorkflowState.Failed or WorkflowState.Partial } => OfFailure(),

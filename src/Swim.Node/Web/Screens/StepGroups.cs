@@ -1,0 +1,26 @@
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>
+/// Groups steps into table rows. An entity opens a wait for each of its signal names and cancels most of them, so adjacent cancelled waits
+/// share a row. Otherwise they would crowd out the signals that it received.
+/// </summary>
+internal static class StepGroups
+{
+    public static List<List<StepDetails>> Of(IEnumerable<StepDetails> steps)
+    {
+        var groups = new List<List<StepDetails>>();
+        foreach (var step in steps)
+        {
+            if (IsCancelledWait(step) && groups is [.., var last] && IsCancelledWait(last[0])) last.Add(step);
+            else groups.Add([step]);
+        }
+
+        return groups;
+    }
+
+    private static bool IsCancelledWait(StepDetails step) =>
+        step is { Kind: WorkflowStepKind.Event or WorkflowStepKind.Delay, State: WorkflowStepState.Cancelled }
+        && !RequestSteps.IsRequest(step);
+}
