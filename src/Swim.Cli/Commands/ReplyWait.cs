@@ -20,7 +20,7 @@ internal static class ReplyWait
         var request = new SignalWorkflowRequest(signal)
         {
             EventId = isNewId ? run.Client.Surroundings.NewKey() : signal.EventId,
-            CallerFollows = isNewId,
+            EventIdIsNew = isNewId,
             WaitMs = FirstWaitMs,
         };
         var response = await SendAsync(run, request, payloadArgument, cancel).ConfigureAwait(false);

@@ -32,6 +32,8 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory 
         RescheduleCommand move => Reschedule(move),
         ForceCancelCommand force when cells == _root || !force.KeepsEffects => Force(force),
         _ when cells != _root => Refuse("IS_CHILD", $"That is done to the top-level workflow, {_root.Id}."),
+        RollbackCommand when _root.Method?.Journal.Successor is { } successor =>
+            Refuse("WORKFLOW_CONTINUED", $"This run has continued as {successor}, which relies on its steps. Cancel that run instead."),
         RollbackCommand rollback => WhyNotStart(rollback) ?? Noted(rollback, HistoryKind.RolledBack, Rollback.RollBack(rollback.Task)),
         WaiveCommand waive => Noted(waive, HistoryKind.Waived, Rollback.Waive(waive.Task)),
         _ => Rollback.KeepEffects(command.By),

@@ -278,6 +278,14 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Wait = TimeSpan.FromMilliseconds(request.WaitMs),
             MaySkipRuns = request is { CallerFollows: true, EventIdIsNew: true } or { EventId.Length: 0 },
         };
+
+        // Escapes and whitespace can make a request large although its payload is small. It must not keep uploads out while it waits.
+        if (command.IsRequest && HttpCall.FeatureOf<Transfer>(context) is { } counted)
+        {
+            request.PayloadJson = "";
+            counted.Release();
+        }
+
         var (run, stored) = await Chains.SignalAsync(command, request.CallerFollows, context).ConfigureAwait(false);
         return new SignalWorkflowResponse
         {

@@ -178,7 +178,8 @@ internal sealed class OpenApi
             ["retry_after_ms"] = new JsonObject { ["type"] = "string", ["format"] = "int64", ["pattern"] = "^-?[0-9]+$" },
         };
         var required = new JsonArray([.. properties.Select(static property => (JsonNode)property.Key)]);
-        properties["holder"] = Property("string", "Only with KEY_TAKEN: the ID of the workflow that has the key.");
+        properties["holder"] = Property("string", "With KEY_TAKEN or WORKFLOW_ENDED: the ID of the workflow that has the key.");
+        properties["successor"] = Property("string", "With WORKFLOW_ENDED: the ID of the later run at which to repeat the request.");
         return new JsonObject
         {
             ["type"] = "object",

@@ -196,7 +196,11 @@ internal sealed class Journal
 
         // The first reply stands. Changed code may reply again, because a replay doesn't compare replies.
         if (command.Kind == CommandKind.Reply && FindStep(command.Step) is { RepliedIn: 0 } wait)
+        {
             wait.RepliedIn = LastReplyIn = entry.Number;
+            wait.HasErrorReply = command.Code.Length > 0;
+        }
+
         if (!command.EndsRun) return;
         End = command;
         while (_open.Count > 0) Stop(_open.Min);

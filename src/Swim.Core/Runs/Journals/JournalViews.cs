@@ -40,7 +40,7 @@ internal static class JournalViews
         if (journal.IsBehind) return Behind;
         var reader = new StepRowReader(run, list.WithWholeValues);
         var rows = new List<StepRow>();
-        var failedCount = journal.Steps.Count(static step => step.State == StepState.Failed);
+        var failedCount = journal.Steps.Count(static step => step.IsShownAsFailed);
         var page = new StepPage(rows, Next: 0, journal.Steps.Count, journal.OpenCount, failedCount);
         foreach (var step in journal.Steps.Skip(list.From - 1).Where(IsListed))
         {
@@ -51,7 +51,7 @@ internal static class JournalViews
         return page;
 
         bool IsListed(Step step) =>
-            !(list.Open || list.Failed) || (list.Open && step.State == StepState.Open) || (list.Failed && step.State == StepState.Failed);
+            !(list.Open || list.Failed) || (list.Open && step.State == StepState.Open) || (list.Failed && step.IsShownAsFailed);
     }
 
     public static Reply StatusOf(WorkflowCells root, RunStatusCommand _)

@@ -70,6 +70,12 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <summary>The number of the entry that has the reply to its event, or 0.</summary>
     public int RepliedIn { get; set; }
 
+    /// <summary>True if that reply is an error.</summary>
+    public bool HasErrorReply { get; set; }
+
+    /// <summary>True for a call that failed, and for a request that got an error.</summary>
+    public bool IsShownAsFailed => State == StepState.Failed || HasErrorReply;
+
     public bool AwaitsEvent => Child is null && Name.Length > 0;
 
     public StepView View => new(Number, Name, Child, DeadlineMs, Source);

@@ -99,7 +99,9 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         var decision = DecisionOf(entry);
         if (decision.Commands.FirstOrDefault(one => one.Kind == CommandKind.Reply && one.Step == wait.Number) is not { } reply) return row;
         var payload = row.Result ?? Show(decision.Inputs.FirstOrDefault(input => input.Step == wait.Number)?.Json ?? default);
-        return row with { Result = payload, Reply = Show(reply.Json), Code = reply.Code, Message = reply.Message };
+        return wait.HasErrorReply
+            ? row with { Result = payload, State = StepRowState.Failed, Code = reply.Code, Message = reply.Message }
+            : row with { Result = payload, Reply = Show(reply.Json) };
     }
 
     private static StepRow WithFailure(StepRow row, StepRowState state, TaskFailure failure) =>

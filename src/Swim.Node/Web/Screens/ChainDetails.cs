@@ -33,7 +33,7 @@ internal sealed record ChainDetails(WorkflowChain Position, WorkflowSummary? New
     public WorkflowSummary? TargetOf(PageAction action) => ChainActions.Contains(action) ? Newest : null;
 
     /// <summary>
-    /// Returns true if the action gets no button. A rollback of a continued run wouldn't stop the chain, and the first run can't be deleted
+    /// Returns true if the action gets no button. A continued run can't be rolled back, and the first run can't be deleted
     /// while the newest run exists.
     /// </summary>
     public bool Hides(PageAction action) =>

@@ -136,6 +136,19 @@ public sealed class ContinueTests
     }
 
     [Fact]
+    public async Task A_run_that_has_continued_cannot_be_rolled_back()
+    {
+        await using var cluster = StartCluster();
+        var first = await Of(cluster.Client, signalsPerRun: 1).StartAsync();
+        await first.AskAsync(Append, 1);
+        await cluster.SettleAsync();
+
+        var error = await Assert.ThrowsAsync<SwimException>(() => first.RollbackAsync());
+
+        Assert.Equal(("WORKFLOW_CONTINUED", WorkflowState.Succeeded), (error.Code, await first.StateAsync()));
+    }
+
+    [Fact]
     public async Task The_first_run_is_deleted_only_after_the_newest()
     {
         await using var cluster = StartCluster();

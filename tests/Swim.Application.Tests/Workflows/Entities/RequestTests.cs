@@ -66,6 +66,8 @@ public sealed class RequestTests
         var steps = (await cluster.Client.ListStepsAsync(new() { WorkflowId = run.Id })).Steps.Where(static step => step.Name == "append");
         Assert.Equal(
             [("UNREADABLE_VALUE", null), (null, "1")], steps.Take(2).Select(static step => (step.Error?.Code, step.Reply?.Json)));
+        var failed = await cluster.Client.ListStepsAsync(new() { WorkflowId = run.Id, Failed = true });
+        Assert.Equal(WorkflowStepState.Failed, Assert.Single(failed.Steps).State);
     }
 
     [Fact]
