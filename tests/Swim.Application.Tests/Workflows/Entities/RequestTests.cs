@@ -67,7 +67,7 @@ public sealed class RequestTests
         Assert.Equal(
             [("UNREADABLE_VALUE", null), (null, "1")], steps.Take(2).Select(static step => (step.Error?.Code, step.Reply?.Json)));
         var failed = await cluster.Client.ListStepsAsync(new() { WorkflowId = run.Id, Failed = true });
-        Assert.Equal(WorkflowStepState.Failed, Assert.Single(failed.Steps).State);
+        Assert.Equal(V1.WorkflowStepState.Failed, Assert.Single(failed.Steps).State);
     }
 
     [Fact]
