@@ -7,6 +7,7 @@
 #   chaos/run.sh --compose [SCENARIO...]  the cuts, or those named, between the containers of docker-compose.cluster.yml
 #   chaos/run.sh soak [--minutes N] [--rounds NAME,...]    all features under one fault after the other (default 60 minutes, all rounds)
 #   chaos/run.sh shop-overload [--minutes N]               the shop with small heaps under gray failures (default: each failure once)
+#   chaos/run.sh entities                 20,000 deposits to 100 entities under kills, partitions and a rolling deployment
 #   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER
 #   chaos/run.sh power-loss --without-sync
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). Below 4, repeated faults have few rounds.
@@ -36,7 +37,7 @@ PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) MINUTES='' ROUNDS='' TIMELINES='' OLDE
 CHOSEN=() WORK='' NEEDS='' DETECT_MS=-1
 
 usage() {
-  sed -n '2,17s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2
+  sed -n '2,18s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2
   echo "SCENARIO: ${PLAIN[*]} ${MIXED[*]}" | fold -sw 140 >&2
   echo "NAME of a round: ${SOAK_ROUNDS[*]}" | fold -sw 140 >&2
   exit 2
@@ -79,7 +80,7 @@ read_options() {
         shift
         ;;
       *)
-        is_among "$1" "${PLAIN[@]}" "${MIXED[@]}" soak shop-overload upgrade to-tls || usage
+        is_among "$1" "${PLAIN[@]}" "${MIXED[@]}" soak shop-overload entities upgrade to-tls || usage
         CHOSEN+=("$1")
         ;;
     esac
@@ -134,7 +135,7 @@ run_scenario() {
   mkdir "$WORK/sink"
   touch "$WORK"/{history,faults,sightings,proof}
   RANDOM=$SEED
-  if [[ $SCENARIO == @(shop-pair|shop-overload|methods|methods-pods|versions) ]]; then
+  if [[ $SCENARIO == @(shop-pair|shop-overload|methods|methods-pods|versions|entities) ]]; then
     say "$SCENARIO: --seed $SEED"
     around run
     return

@@ -4,6 +4,7 @@
 #                                                               parts: one, three, fresh, even, sustained, waiting, million, burst, idle,
 #                                                               defaults, methods, hangfire, bullmq, restate, dbos, temporal,
 #                                                               bulk (job batches, against Graphile Worker), bulk-three (on three nodes),
+#                                                               entities (requests, against Restate's virtual objects),
 #                                                               regression (single jobs, DAGs and workflow methods; included in one)
 #   scripts/bench.sh hangfire-adapter                            one Hangfire application on PostgreSQL and on Swim.Hangfire, as a ratio;
 #                                                               100 synchronous callers on the thread pool of a new process
@@ -19,6 +20,7 @@
 #   scripts/bench.sh delayed                                     memory, restart and lateness of an application with 100,000 delayed jobs
 #   scripts/bench.sh survivor                                    calls of an application whose second instance is down, against a lone one
 #   scripts/bench.sh methods                                     the cost of a step in workflow methods of 1,000 and of 10,000 steps
+#   scripts/bench.sh entity-heap                                 the live heap after 20,000 and after 200,000 signals to one entity
 #   scripts/bench.sh page                                        the web page over 100,000 runs and for 10,000 tasks; the cost of open pages
 #   scripts/bench.sh adapt [SEEDS, default 20] [PART...]         what is gained where things fail, simulated; parts: breaker, limit, routing
 #   scripts/bench.sh centre [PART...]                            simulated clusters with costs of real nodes; parts: compare (with and
@@ -38,7 +40,7 @@ cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
 NAMES='peers|hangfire-adapter|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|survivor|methods'
-readonly NAMES+='|history|page|adapt|centre|state|gossip|ring|membership'
+readonly NAMES+='|entity-heap|history|page|adapt|centre|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -70,7 +72,7 @@ if [[ $NAME == peers ]]; then
   today="$(tests/peers/build.sh)"
   last=none
   for part in "${2:-all}" "${@:3}"; do
-    if [[ $part != defaults && $part != methods ]]; then last="$(tests/peers/build.sh 5b071e7c)"; fi
+    if [[ $part != @(defaults|methods|entities) ]]; then last="$(tests/peers/build.sh 5b071e7c)"; fi
   done
   dotnet build-server shutdown >/dev/null
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll peers "$COMMIT" "$WORK" "$today" "$last" \
@@ -94,7 +96,7 @@ if [[ $NAME == gossip || $NAME == ring ]]; then
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT"
   exit
 fi
-if [[ $NAME == state || $NAME == workers || $NAME == delayed || $NAME == survivor || $NAME == methods ]]; then
+if [[ $NAME == @(state|workers|delayed|survivor|methods|entity-heap) ]]; then
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "$WORK" "${@:2}"
   exit
 fi

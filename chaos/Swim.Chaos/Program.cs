@@ -13,6 +13,8 @@ using Swim.Client;
 //   checkouts SERVERS FOLDER RUNS WAVES SECONDS    starts runs of that method, and then checks the ledger
 //   depot SERVER LEDGER NAME VERSION         runs one of two versions of a workflow method
 //   parcels SERVERS FOLDER SECONDS           starts runs of that method, and then checks which changes they took
+//   node --FLAG VALUE...                     an application with an embedded node, which runs account entities
+//   deposits SERVERS FOLDER ACCOUNTS WAVES WAVE_SIZE SECONDS    sends deposits to those entities, and then checks their statements
 //   switch TAP,... SEED MIN_MS MAX_MS PERCENT    delays frames between these devices, and sends so many twice
 //   watch SERVERS                            prints what the nodes notice of each other
 //   detect SERVERS NAME,... STATE SECONDS    how long until each server sees these members in that state
@@ -71,6 +73,12 @@ switch (args)
     case ["parcels", var servers, var folder, var seconds]:
         using (var senders = new Senders(Servers(servers), folder, TimeSpan.FromSeconds(Number(seconds))))
             return await senders.RunAsync() ? 0 : 1;
+    case ["node", .. var flags]:
+        await Branch.ServeAsync(flags);
+        return 0;
+    case ["deposits", var servers, var folder, var accounts, var waves, var waveSize, var seconds]:
+        using (var depositors = new Depositors(Servers(servers), folder, TimeSpan.FromSeconds(Number(seconds))))
+            return await depositors.RunAsync(Number(accounts), Number(waves), Number(waveSize)) ? 0 : 1;
     case ["detect", var servers, var names, var state, var seconds]:
         var patience = TimeSpan.FromSeconds(Number(seconds));
         var elapsed = await Detection.OfAsync(Servers(servers), names.Split(','), state, patience);

@@ -118,13 +118,14 @@ if (args is ["serve", var served, var joined, var data, .. var retention])
     return 0;
 }
 
-if (args is [("workers" or "delayed" or "survivor" or "methods") and var ownProcesses, var version, var place])
+if (args is [("workers" or "delayed" or "survivor" or "methods" or "entity-heap") and var ownProcesses, var version, var place])
 {
     var found = ownProcesses switch
     {
         "workers" => await WorkersBenchmark.RunAsync(place),
         "delayed" => await new DelayedBenchmark(place).RunAsync(),
         "methods" => await MethodsBenchmark.RunAsync(place),
+        "entity-heap" => await EntityHeapBenchmark.RunAsync(place),
         _ => await SurvivorBenchmark.RunAsync(place),
     };
     Report.Write(Console.Out, ownProcesses, version, found);

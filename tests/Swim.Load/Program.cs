@@ -42,6 +42,9 @@ static async Task ServeAsNodeAsync(string directory, string[] seeds, bool hasDef
     builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (directory, 0, seeds))
         .Configure(worker => worker.Slots = hasDefaults ? worker.Slots : 64)
         .AddTasks<Sequences.Counter>().AddWorkflows<Sequences>()
+#if HAS_ENTITIES
+        .AddWorkflows<Counters>()
+#endif
         .AddTasks<JobLoad.Handlers>()
         .AddTask("load:noop", static () => Task.FromResult(1));
     using var host = builder.Build();
@@ -53,6 +56,9 @@ static async Task ServeAsNodeAsync(string directory, string[] seeds, bool hasDef
 
 static Task RunAsync(SwimClient client, string work, int number) => work is "job" or "dag"
     ? RunDocumentAsync(client, work, number)
+#if HAS_ENTITIES
+    : work.StartsWith("entity/", StringComparison.Ordinal) ? Counters.AddOneAsync(client, work, number)
+#endif
     : JobLoad.Start(client, work, number) ?? Sequences.RunAsync(client, work, number);
 
 static async Task RunDocumentAsync(SwimClient client, string work, int number)

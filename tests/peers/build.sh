@@ -27,6 +27,9 @@ fi
 
 echo "Packing ${COMMIT:-this checkout}, and building an application with it." >&2
 for project in Swim.Core Swim.Client Swim.Node; do dotnet pack "$checkout/src/$project" -o "$work/feed" "${quiet[@]}" >&2; done
+# The packages of an older commit may not have entities.
+symbols=''
+if [[ -f $checkout/src/Swim.Client/Workflows/SwimEntity.cs ]]; then symbols=HAS_ENTITIES; fi
 mkdir "$work/app"
 cp tests/Swim.Load/*.cs "$work/app"
 cat >"$work/app/swim-load.csproj" <<XML
@@ -36,6 +39,7 @@ cat >"$work/app/swim-load.csproj" <<XML
     <TargetFramework>net10.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <Nullable>enable</Nullable>
+    <DefineConstants>$symbols</DefineConstants>
     <RestoreAdditionalProjectSources>$work/feed</RestoreAdditionalProjectSources>
     <RestorePackagesPath>$work/packages</RestorePackagesPath>
   </PropertyGroup>

@@ -31,7 +31,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
     public static IReadOnlyList<string> Parts { get; } =
         [
         "defaults", "one", "three", "fresh", "even", "sustained", "waiting", "million", "burst", "idle", "methods",
-        "regression", "bulk", "bulk-three", .. Peers.Select(static peer => peer.Name).Distinct(),
+        "regression", "bulk", "bulk-three", "entities", .. Peers.Select(static peer => peer.Name).Distinct(),
     ];
 
     /// <summary>The engines that could not be run, each with the reason.</summary>
@@ -54,6 +54,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         if (parts.Contains("idle")) await IdleAsync();
         if (parts.Contains("bulk")) await BulkAsync();
         if (parts.Contains("bulk-three")) await BulkThreeAsync();
+        if (parts.Contains("entities")) await RunPartAsync(EntitiesAsync);
         await OthersAsync(parts);
         return _measures;
     }

@@ -1,5 +1,7 @@
 // node restate.mjs PORT: [a, b] -> c -> [d, e], or five in a row, as durable steps of Restate.
+// The work entity/KEYS is that of tests/Swim.Load/Counters.cs, on virtual objects.
 // Its ingress is on PORT, and its admin API on the next.
+import { Agent, request as httpRequest } from "node:http";
 import { createServer } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker, isMainThread, workerData } from "node:worker_threads";
@@ -28,6 +30,12 @@ async function serveSteps(port) {
     return number;
   };
   const services = [restate.workflow({ name: "dag", handlers: { run } }), restate.workflow({ name: "count", handlers: { run: count } })];
+  const add = async (context, amount) => {
+    const sum = ((await context.get("count")) ?? 0) + amount;
+    context.set("count", sum);
+    return sum;
+  };
+  services.push(restate.object({ name: "counter", handlers: { add } }));
   createServer(restate.createEndpointHandler({ services, logger: () => {} })).listen(port, "127.0.0.1");
 }
 
@@ -36,6 +44,26 @@ async function post(port, path, body) {
   const response = await fetch(`http://127.0.0.1:${port}${path}`, request);
   const text = await response.text();
   if (!response.ok) throw new Error(text);
+}
+
+const agent = new Agent({ keepAlive: true });
+const tallies = [];
+
+// This uses node:http because fetch needs several times as much CPU time, which the server would lack.
+async function addOne(port, key) {
+  const tally = (tallies[key] ??= { sent: 0, replies: new Set() });
+  tally.sent++;
+  const reply = await new Promise((resolve, reject) => {
+    const headers = { "content-type": "application/json" };
+    const read = (response) => {
+      let text = "";
+      response.on("data", (chunk) => (text += chunk)).on("end", () => resolve(text)).on("error", reject);
+    };
+    httpRequest(`http://127.0.0.1:${port}/counter/${key}/add`, { method: "POST", headers, agent }, read).on("error", reject).end("1");
+  });
+  const count = Number(reply);
+  if (!(count >= 1 && count <= tally.sent) || tally.replies.has(count)) throw new Error(`Counter ${key} returned ${reply}.`);
+  tally.replies.add(count);
 }
 
 async function untilDone(call) {
@@ -55,7 +83,10 @@ if (isMainThread) {
   new Worker(new URL(import.meta.url), { workerData: port + 3, stdout: true }).stdout.resume();
   await untilDone(() => post(port + 1, "/deployments", { uri: `http://127.0.0.1:${port + 3}`, force: true }));
   await untilDone(() => post(port, `/dag/first-${Date.now()}/run`, 0));
-  await serve(port, (number, work) => post(port, `/${work === "dag" ? "dag" : "count"}/${number}/run`, number));
+  await serve(port, (number, work) =>
+    work.startsWith("entity/")
+      ? addOne(port, number % Number(work.split("/")[1]))
+      : post(port, `/${work === "dag" ? "dag" : "count"}/${number}/run`, number));
 } else {
   await serveSteps(workerData);
 }
