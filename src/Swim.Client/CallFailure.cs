@@ -34,7 +34,7 @@ internal static class CallFailure
 
     /// <summary>True where the connection broke during the call, so that the server may have done what it asked.</summary>
     public static bool MayHaveArrived(RpcException failure) =>
-        CausesOf(failure).Any(static cause => cause is IOException) && !CausesOf(failure).Any(static cause => cause is HandshakeException);
+        CausesOf(failure).Any(IsCutConnection) && !CausesOf(failure).Any(static cause => cause is HandshakeException);
 
     /// <summary>True where only a member which is down could answer. A request should not wait for its restart.</summary>
     public static bool AwaitsMember(SwimException failure) => failure.Code == "NO_REPLICA_REACHABLE" && failure.RetryAfter > TimeSpan.Zero;
@@ -95,7 +95,12 @@ internal static class CallFailure
     // What a server sends carries no exception: with one of the network the connection failed, before the call or during it.
     // A connection that took too long to open ends the call as cancelled, without a word; whether the caller cancelled is asked before.
     private static bool IsBrokenConnection(RpcException failure) => failure.StatusCode == StatusCode.Cancelled
-        || (failure.StatusCode != StatusCode.DeadlineExceeded && CausesOf(failure).Any(cause => cause is HttpRequestException or IOException or SocketException));
+        || (failure.StatusCode != StatusCode.DeadlineExceeded && CausesOf(failure).Any(IsOfNetwork));
+
+    private static bool IsOfNetwork(Exception cause) => cause is HttpRequestException or SocketException || IsCutConnection(cause);
+
+    // If the server closes the connection just as a response begins, HttpClient disposes of that response while gRPC is reading it.
+    private static bool IsCutConnection(Exception cause) => cause is IOException or ObjectDisposedException;
 
     private static Error? ErrorOf(RpcException failure)
     {

@@ -15,8 +15,8 @@ internal static class EntityHeapBenchmark
     private const int Batch = 100;
     private const double RatioMax = 1.1;
 
-    // A node keeps a finished run in memory for two seconds after it was last read.
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(5);
+    // A node keeps a finished run in memory for two seconds after it was last read, and the free pages of cells for ten more.
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(15);
 
     public static async Task<IReadOnlyList<Measure>> RunAsync(string directory)
     {

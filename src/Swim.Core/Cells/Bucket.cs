@@ -231,7 +231,7 @@ public sealed partial class Bucket
         if (_byPlace.Capacity > Math.Max(PlacesKept, 4 * _byPlace.Count)) _byPlace.TrimExcess();
         // Its rows are given to others, and whoever has it goes on reading.
         workflow.Detach();
-        if (_pages.IsSparse) MoveTo(_pages.Another());
+        if (_pages.IsSparse) MoveToNewPages();
         workflow.OnTaken();
         return workflow;
     }
@@ -242,8 +242,10 @@ public sealed partial class Bucket
         Forgotten.Drop(workflow);
     }
 
-    private void MoveTo(CellPages pages)
+    /// <summary>Packs its cells into new pages, and returns the old pages to their source.</summary>
+    internal void MoveToNewPages()
     {
+        var pages = _pages.Another();
         foreach (var workflow in Workflows) workflow.MoveTo(pages);
         _pages.Release();
         _pages = pages;

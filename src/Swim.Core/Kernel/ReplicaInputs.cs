@@ -211,6 +211,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         parts.Runs.Tend(_call.Now);
         _store.Commons.Parsed.Tend(_call.Now);
         _store.Commons.Decoded.Clear();
+        _store.Commons.Pages.ShrinkIfIdle(_call.Now, _store.Buckets);
         _replicator.TendData(parts.Duties.IsComplete);
         parts.History.Tend();
     }

@@ -104,6 +104,28 @@ public sealed class CellPagesTests
         Assert.Equal(pages[7], source.Take());
     }
 
+    [Fact]
+    public void Arrays_are_released_once_most_pages_have_been_free_for_a_while()
+    {
+        var commons = new Commons();
+        var bucket = new Bucket(Number, commons);
+        for (ulong seq = 1; seq <= 5_000; seq++) bucket.Merge(CellOf(1, seq));
+        bucket.Merge(CellOf(2, 1));
+        commons.Pages.ShrinkIfIdle(At(100), [bucket]);
+        bucket.Take(IdOf(1));
+
+        commons.Pages.ShrinkIfIdle(At(109), [bucket]);
+        var early = commons.Pages.Take();
+        commons.Pages.Return(early);
+        commons.Pages.ShrinkIfIdle(At(110), [bucket]);
+
+        Assert.InRange(early.Slab.Length, 1_000, int.MaxValue);
+        Assert.Equal(2 * CellPage.Rows, commons.Pages.Take().Slab.Length);
+        Assert.Equal(CellOf(2, 1).Digest, Assert.Single(bucket.Cells).Digest);
+
+        static Now At(int seconds) => default(Now) with { Ticks = TimeSpan.FromSeconds(seconds).Ticks };
+    }
+
     private static WorkflowId IdOf(ulong workflow) => new((ulong)Number << 52, workflow);
 
     private static Cell CellOf(ulong workflow, ulong seq, int bytes = 40) => new(

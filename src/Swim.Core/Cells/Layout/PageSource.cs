@@ -1,3 +1,5 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Cells;
 
 /// <summary>A part of an array, for <see cref="Rows"/> cells.</summary>
@@ -14,9 +16,19 @@ internal readonly record struct CellPage(CellRow[] Slab, int From)
 internal sealed class PageSource
 {
     private const int SlabRowsMax = 1_024 * CellPage.Rows;
+
+    // Shrinking must free enough to matter, and must move few enough pages to fit into one turn.
+    private const int FreePagesToShrink = 64;
+    private const int MovedPagesMax = 2_048;
+
+    private static readonly TimeSpan IdleTimeToShrink = TimeSpan.FromSeconds(10);
+
     private readonly Stack<CellPage> _free = [];
     private CellRow[] _slab = [];
     private int _used;
+    private int _pageCount;
+    private long _busyAtTicks;
+    private bool _isShrinking;
 
     public PayloadTemplates Templates { get => field ??= new(); private init; }
 
@@ -33,10 +45,30 @@ internal sealed class PageSource
             (_slab, _used) = (GC.AllocateUninitializedArray<CellRow>(rows, pinned: true), 0);
         }
 
+        _pageCount++;
         _used += CellPage.Rows;
         return new CellPage(_slab, _used - CellPage.Rows);
     }
 
     /// <summary>Takes a page back that nobody reads any more.</summary>
-    public void Return(CellPage page) => _free.Push(page);
+    public void Return(CellPage page)
+    {
+        if (!_isShrinking) _free.Push(page);
+    }
+
+    /// <summary>Gives the arrays back to the runtime once most pages have been free for a while, as they are after a burst.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="buckets">All holders of pages. They move their cells to new arrays.</param>
+    public void ShrinkIfIdle(Now now, IEnumerable<Bucket> buckets)
+    {
+        var inUse = _pageCount - _free.Count;
+        if (_free.Count < Math.Max(FreePagesToShrink, 4 * inUse) || inUse > MovedPagesMax) _busyAtTicks = now.Ticks;
+        if (now.Since(_busyAtTicks) < IdleTimeToShrink) return;
+        _free.Clear();
+        _free.TrimExcess();
+        (_slab, _used, _pageCount, _busyAtTicks) = ([], 0, 0, now.Ticks);
+        _isShrinking = true;
+        foreach (var bucket in buckets) bucket.MoveToNewPages();
+        _isShrinking = false;
+    }
 }

@@ -61,7 +61,9 @@ internal sealed class MethodPlanner(
         if (action == NextAction.AdvanceSteps) action = AdvanceSteps(root, method, status);
         if (action == NextAction.RunAttempt) return true;
         Perform(action, root, method, status);
-        method.Asked = null;
+
+        // A signal appends an empty entry to a run that is just starting. That must not cost the run its first attempt.
+        if (action != NextAction.None || method.Asked?.Request.After != 0) method.Asked = null;
         return false;
     }
 
