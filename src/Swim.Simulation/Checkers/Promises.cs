@@ -1,8 +1,10 @@
+using Swim.Simulation.Checkers.Entities;
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Checkers.Replay;
 using Swim.Simulation.Checkers.Sagas;
 using Swim.Simulation.Checkers.Schedules;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Sagas;
@@ -146,6 +148,13 @@ internal static class Promises
         new EventsCountOnceChecker(ledger), new StepHasOneKeyChecker(ledger), new RunsBalancedOrReportedChecker(ledger),
         new RetriesContinueChecker(ledger), new DrainMissesNothingChecker(ledger), new EarlierWinsChecker(ledger),
         new CleanupComesFirstChecker(ledger),
+    ];
+
+    /// <summary>The checkers of entities. Their single runs also need <see cref="OfMethods"/>.</summary>
+    public static IReadOnlyList<IChecker> OfEntities(MethodLedger ledger, IReadOnlyList<Entity> entities) =>
+    [
+        new ChainReceivesOnceChecker(ledger), new ChainKeepsOrderChecker(ledger), new RepliesStandChecker(ledger, entities),
+        new OneChainPerKeyChecker(ledger, entities), new CancelEndsChainChecker(ledger, entities), new EntityMemoryBoundedChecker(entities),
     ];
 
     /// <summary>Those of the schedules in a ledger.</summary>

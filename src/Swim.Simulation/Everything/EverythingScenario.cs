@@ -1,5 +1,6 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Outside;
 using Swim.Simulation.Pods;
@@ -13,6 +14,7 @@ internal static class EverythingScenario
 {
     private const int Keys = 3;
     private const int MethodKeys = 4;
+    private const int EntityKeys = 2;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WorkFrom = 3 * Second;
 
@@ -64,7 +66,7 @@ internal static class EverythingScenario
             new EffectKeysChecker(transcript.Calls), new GoneStaysGoneChecker(transcript, work.Cluster.Evidence),
         ];
         model.AddRange(StartJobClients(recipe, work.Cluster, transcript));
-        if (recipe.Has(Feature.Methods)) model.AddRange(StartMethods(recipe, work.Cluster, transcript));
+        if (recipe.Has(Feature.Methods) || recipe.Has(Feature.Entities)) model.AddRange(StartMethods(recipe, work.Cluster, transcript));
         if (recipe.Has(Feature.PoolPauses)) model.Add(new PoolPauseClient(work.Cluster).Start(WorkFrom, recipe.HealAt - (4 * Second)));
         if (recipe.Has(Feature.Discovery)) model.Add(DatabaseDiscovery.Start(work.Cluster));
         if (recipe.Has(Feature.RetryStorm)) work.Cluster.OnFault += new RetryStorm(work.Cluster, transcript).OnFault;
@@ -94,8 +96,14 @@ internal static class EverythingScenario
             Transcript = transcript,
             Features = recipe.Features,
         };
-        workload.Start(MethodKeys);
-        return Promises.OfMethods(ledger);
+        if (recipe.Has(Feature.Methods)) workload.Start(MethodKeys);
+        if (!recipe.Has(Feature.Entities)) return Promises.OfMethods(ledger);
+        var entities = new EntityWorkload(ledger, WorkFrom, recipe.HealAt - (4 * Second))
+        {
+            BucketCount = workload.BucketCount,
+            Deletes = recipe.Has(Feature.Delete),
+        };
+        return [.. Promises.OfMethods(ledger), .. Promises.OfEntities(ledger, entities.Start(EntityKeys))];
     }
 
     private static List<IChecker> StartJobClients(Recipe recipe, Simulator cluster, Transcript transcript)

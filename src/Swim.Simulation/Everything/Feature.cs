@@ -72,4 +72,7 @@ internal enum Feature
 
     // This setting makes the pools of a worker share its slots.
     TotalSlots,
+
+    // These are workflow methods that take requests and continue as new runs.
+    Entities,
 }

@@ -5,11 +5,12 @@ using Swim.Core.Cells.Journals;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Lies;
 
-/// <summary>False terms, entries, forks and forced cancels for a workflow, and false questions and votes about them.</summary>
+/// <summary>False terms, entries, forks, successors and forced cancels for a workflow, and false questions and votes about them.</summary>
 internal sealed class JournalLies(Prng prng)
 {
     public IEnumerable<Lie> About(WorkflowCells root)
@@ -21,6 +22,7 @@ internal sealed class JournalLies(Prng prng)
         if (prng.Chance(100)) return [Of(CellKind.ForcedCancel, new Subkey((ulong)prng.CountNear(root.Generation)), CellPayloads.Empty)];
         if (prng.Chance(20)) return [Of(CellKind.ForcedCancel, new Subkey((ulong)root.Generation, 1), CellPayloads.Empty)];
         if (prng.Chance(60)) return [Of(CellKind.ChildForked, AnyChild(root), CellPayloads.Empty)];
+        if (prng.Chance(120)) return [Of(CellKind.Successor, new Subkey((ulong)prng.Next(3)), AnyLink(root).Encode())];
         var entry = prng.Next(8) switch
         {
             0 => known with { Previous = prng.Chance(500) ? known.Id : known.Previous },
@@ -66,6 +68,13 @@ internal sealed class JournalLies(Prng prng)
         return new Subkey(id.Place, prng.Chance(700) ? id.Content : prng.Number());
     }
 
+    // A link may name the run itself, an earlier run, a stranger, or a workflow that doesn't exist.
+    private SuccessorLink AnyLink(WorkflowCells root)
+    {
+        var id = prng.Chance(250) ? root.Id : prng.Pick(root.Home!.Workflows.ToList()).Id;
+        return new SuccessorLink(prng.Chance(800) ? id : new WorkflowId(prng.Number(), prng.Number()), prng.CountNear(2), prng.Number());
+    }
+
     private byte[] RetryOf(WorkflowCells root)
     {
         var steps = Enumerable.Range(1, prng.Next(6)).Select(step => (prng.Chance(700) ? step : prng.CountNear(step), prng.CountNear(0)));
@@ -89,9 +98,12 @@ internal sealed class JournalLies(Prng prng)
         var inputs = Enumerable.Range(0, prng.Next(3))
             .Select(_ => new DecisionInput(prng.Pick(Enum.GetValues<InputKind>()), prng.CountNear(steps)) { Json = AnyJson() });
         var commands = Enumerable.Range(steps + 1, prng.Next(4)).Select(AnyCommand);
+        if (prng.Chance(200)) commands = commands.Append(AnyCommand(prng.Next(steps + 1)) with { Kind = CommandKind.Reply });
+        if (prng.Chance(200)) commands = [.. commands, AnyCommand(0) with { Kind = CommandKind.Continue }, new(CommandKind.Return)];
         var timeMs = prng.Pick([0, DecisionCommand.DeadlineMsMax, Packed.CountMax]);
         var called = MethodDocuments.OfStep(new Callee(prng.Pick([MethodDocuments.Method, MethodDocuments.Flow]), HasUndo: true));
-        byte[][] documents = [.. stored.SelectMany(static one => one.Documents).TakeLast(3), AnyJson(), MethodDocuments.OfRun(), called];
+        var known = stored.SelectMany(static one => one.Documents).TakeLast(3);
+        byte[][] documents = [.. known, AnyJson(), MethodDocuments.OfRun(), EntityDocuments.OfRun, called];
         var decision = new Decision(prng.Chance(800) ? id : prng.Number(), timeMs, [.. inputs], [.. commands]);
         return new StoredDecision(decision, [prng.Pick(documents)]).Encode();
     }
@@ -99,7 +111,7 @@ internal sealed class JournalLies(Prng prng)
     private DecisionCommand AnyCommand(int step) =>
         new(prng.Chance(400) ? CommandKind.Call : prng.Pick(Enum.GetValues<CommandKind>()), prng.Chance(700) ? step : prng.CountNear(step))
         {
-            Name = prng.Pick(["", MethodDocuments.Approval, MethodDocuments.Charge]),
+            Name = prng.Pick(["", MethodDocuments.Approval, MethodDocuments.Charge, EntityDocuments.Ask]),
             Document = prng.Chance(850) ? 0 : prng.CountNear(0),
             Json = AnyJson(),
             DeadlineMs = prng.Pick([0, 1, DecisionCommand.DeadlineMsMax]),

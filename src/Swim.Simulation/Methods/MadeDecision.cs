@@ -32,6 +32,18 @@ internal sealed class MadeDecision(WorkflowId run, DecisionRequest request, Made
     public List<string> ReceivedEventIds =>
         [.. from made in Chain from input in made.Request.Inputs where input.Kind == InputKind.Event select input.EventId];
 
+    /// <summary>The ID of the event that this decision was given, or null.</summary>
+    public string? ReceivedEventId => request.Inputs is [{ Kind: InputKind.Event } input, ..] ? input.EventId : null;
+
+    /// <summary>True if it asks to continue as a new run. A cancellation may still void that.</summary>
+    public bool Continues => Commands is [.., { Kind: CommandKind.Continue }, _];
+
+    /// <summary>True once a node has written the run that it continues as.</summary>
+    public bool HasSuccessor { get; set; }
+
+    /// <summary>True if it starts a call or replies to a request.</summary>
+    public bool HasEffects => Calls.Count > 0 || Commands.Any(static command => command.Kind == CommandKind.Reply);
+
     public DecisionCommand? End => Commands is [.., { EndsRun: true } end] ? end : null;
 
     /// <summary>True if the method has finished because a poll found nothing.</summary>

@@ -15,6 +15,7 @@ namespace Swim.Simulation.Methods;
 internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(1);
 
     // Timers that began on a clock so far ahead would outlast the simulation.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -70,10 +71,14 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
     public SentAct Cancel() => Act(
         run.Cancels,
         new CancelCommand(Caller.Namespace, run.Id),
-        static reply => reply is CancelAccepted { State: var state } && !state.IsTerminal());
+        static reply => reply is CancelAccepted { State: var state } && !state.IsTerminal(),
+        static successor => successor.Cancel());
 
-    public SentAct Force(bool keepsEffects = false) =>
-        Act(run.Forces, new ForceCancelCommand(Caller.Namespace, run.Id, keepsEffects), static reply => reply is Operated);
+    public SentAct Force(bool keepsEffects = false) => Act(
+        run.Forces,
+        new ForceCancelCommand(Caller.Namespace, run.Id, keepsEffects),
+        static reply => reply is Operated,
+        successor => successor.Force(keepsEffects));
 
     public SentAct Retry() => Act(
         run.Retries,
@@ -99,7 +104,7 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         new MethodClient(ledger, new SubmittedRun(submit) { IsAnswered = true, IsAcknowledged = true }).Follow();
     }
 
-    private SentAct Act(List<SentAct> acts, Command command, Predicate<Reply> acknowledges)
+    private SentAct Act(List<SentAct> acts, Command command, Predicate<Reply> acknowledges, Action<MethodClient>? repeat = null)
     {
         var sent = new SentAct(command, Cluster.Elapsed);
         acts.Add(sent);
@@ -107,6 +112,8 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         {
             if (acknowledges(reply)) sent.AcknowledgedAt ??= Cluster.Elapsed;
             if (!IsFinal(reply)) return false;
+            if (sent.Answer is null && reply is Refused { Successor: { } id } && ledger.Find(id) is { } successor)
+                _caller.After(RoundTrip, () => repeat?.Invoke(new MethodClient(ledger, successor)));
             sent.Answer ??= reply;
             run.View = null;
             return true;
@@ -129,7 +136,7 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
 
     private bool Read()
     {
-        if (run.HasEnded && !Cluster.IsHealed) return true;
+        if ((run.HasEnded && !Cluster.IsHealed) || (run.IsSettled && _caller.Prng.Chance(900))) return true;
         var isLate = Cluster.IsHealed && run.IsAnswered;
         _caller.Ask(new GetCommand(Caller.Namespace, run.Id, default), reply => OnView(reply, isLate));
         if (run.View is null) return true;

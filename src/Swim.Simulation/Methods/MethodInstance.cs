@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Workflows.Documents;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Flows;
 
 namespace Swim.Simulation.Methods;
@@ -14,7 +15,7 @@ internal sealed class MethodInstance
     private readonly Dictionary<int, DecisionInput> _ends = [];
     private List<DecisionCommand> _commands = [];
     private List<byte[]> _documents = [];
-    private MethodProgram? _program;
+    private IMethodCode? _program;
     private IEnumerator<Func<bool>>? _code;
     private int _steps;
     private bool _isCancelled;
@@ -31,6 +32,8 @@ internal sealed class MethodInstance
     /// <summary>The ends of steps that the code has seen in the last decision.</summary>
     public List<DecisionInput> Received { get; private set; } = [];
 
+    private bool Continues => _commands is [.., { Kind: CommandKind.Continue }, _];
+
     /// <exception cref="InvalidDataException">The inputs do not fit what the method has done.</exception>
     public DecisionAnswer Decide(ulong id, long timeMs, IReadOnlyList<DecisionInput> inputs)
     {
@@ -46,7 +49,7 @@ internal sealed class MethodInstance
         _givenUp.Clear();
         foreach (var input in inputs.TakeWhile(_ => !_hasEnded)) Take(input);
         foreach (var unread in inputs.Where(input => _open.Contains(input.Step)))
-            _commands.Insert(_commands.Count - 1, new DecisionCommand(CommandKind.Cancel, unread.Step));
+            _commands.Insert(_commands.Count - (Continues ? 2 : 1), new DecisionCommand(CommandKind.Cancel, unread.Step));
         return new DecisionAnswer(_documents, _commands);
     }
 
@@ -54,17 +57,22 @@ internal sealed class MethodInstance
     public void Replay(Decision stored)
     {
         var made = Decide(stored.Id, stored.TimeMs, stored.Inputs).Commands;
+
+        // The node stores a cancelled run's attempt to continue as its cancellation.
+        if (Continues && stored.Commands is [.., { Kind: CommandKind.Cancelled } end]) made = [.. made.SkipLast(2), end];
         Require(made.Select(TextOf).SequenceEqual(stored.Commands.Select(TextOf)), $"decision {stored.Id:x} replays to other commands");
     }
 
     public int Call(Callee callee, JsonObject arguments, bool waitsForStop = false)
     {
-        var document = MethodDocuments.OfStep(callee);
-        if (!_documents.Contains(document)) _documents.Add(document);
+        var document = IndexOf(MethodDocuments.OfStep(callee));
         var json = CanonicalJson.Write(Formula.Fields(("call", arguments)));
-        var call = new DecisionCommand(CommandKind.Call) { Name = callee.Name, Document = _documents.IndexOf(document), Json = json };
+        var call = new DecisionCommand(CommandKind.Call) { Name = callee.Name, Document = document, Json = json };
         return Open(call with { WaitsForStop = waitsForStop });
     }
+
+    public void Continue(byte[] document, byte[] input) =>
+        Give(new DecisionCommand(CommandKind.Continue) { Name = MethodDocuments.Method, Document = IndexOf(document), Json = input });
 
     /// <summary>Waits for an event unless the name is empty, and for a time unless that is zero.</summary>
     public int Wait(string name, int ms) => WaitUntil(name, ms == 0 ? 0 : NowMs + ms);
@@ -96,6 +104,12 @@ internal sealed class MethodInstance
         if (!holds) throw new InvalidDataException(otherwise);
     }
 
+    private int IndexOf(byte[] document)
+    {
+        if (!_documents.Contains(document)) _documents.Add(document);
+        return _documents.IndexOf(document);
+    }
+
     private int Open(DecisionCommand command)
     {
         _open.Add(++_steps);
@@ -108,7 +122,9 @@ internal sealed class MethodInstance
         Require(_program is null == (input.Kind == InputKind.Started), "the start is not the first input alone");
         if (input.Kind == InputKind.Started)
         {
-            _program = MethodProgram.Read(this, input.Json);
+            _program = MethodJson.Read(input.Json)["entity"] is JsonObject state
+                ? new EntityProgram(this, state)
+                : MethodProgram.Read(this, input.Json);
             _code = _program.Run().GetEnumerator();
         }
         else if (input.Kind == InputKind.Cancelled)

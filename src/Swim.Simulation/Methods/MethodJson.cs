@@ -30,4 +30,7 @@ internal static class MethodJson
         var result = Read(end.Json);
         return Hex(result["receipt"] ?? result["decision"] ?? end.Message);
     }
+
+    /// <summary>Returns the decision that a reply names, or zero.</summary>
+    public static ulong MarkOf(RequestReply reply) => Hex(Read(reply.Json)["decision"] ?? reply.Message);
 }

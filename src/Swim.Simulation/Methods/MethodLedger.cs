@@ -63,6 +63,8 @@ internal sealed class MethodLedger
 
     public SubmittedRun? Find(WorkflowId run) => Runs.Find(one => one.Id == run);
 
+    public MadeDecision? FindDecision(ulong id) => _decisions.GetValueOrDefault(id);
+
     public SubmittedRun? ChildOf(MadeCall call) => Runs.Find(run => run.Parent?.Call == call);
 
     /// <summary>Returns the latest decision of a run that was carried out. A retry may have made it void.</summary>

@@ -11,7 +11,7 @@ namespace Swim.Simulation.Methods;
 /// The code of a generated method. Each <c>yield</c> awaits a condition. Calls, statuses and ends name the decision that has made them,
 /// so whoever sees one knows that this decision was carried out.
 /// </summary>
-internal sealed class MethodProgram(MethodInstance instance, string order, IReadOnlyList<Statement> statements)
+internal sealed class MethodProgram(MethodInstance instance, string order, IReadOnlyList<Statement> statements) : IMethodCode
 {
     private const int CallMsMax = 400;
 

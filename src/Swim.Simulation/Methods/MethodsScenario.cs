@@ -30,7 +30,6 @@ internal static class MethodsScenario
 
     private static readonly FaultKind[] Kinds =
     [
-        new("after-write", 650, static _ => 3, AimAtWrite),
         new("shifts", 350, static _ => 1, WorkInShifts) { NodesMin = 2 },
         new("stops", 400, static _ => 2, StopInTurn),
         new("workers", 300, static _ => 2, UpsetWorker),
@@ -48,13 +47,15 @@ internal static class MethodsScenario
     public static Scenario Scenario { get; } =
         new("methods", "workflow methods, while planners fail just after writes, and members join, leave or are replaced", Plan);
 
-    private static ScenarioPlan Plan(Prng prng, int nodes)
+    /// <summary>Plans a run without checkers. Some faults strike just after a write of a kind in <paramref name="aims"/>.</summary>
+    public static ScenarioPlan PlanFaults(Prng prng, int nodes, CellKind[] aims)
     {
+        FaultKind[] kinds = [new("after-write", 650, static _ => 3, one => AimAtWrite(one, aims)), .. Kinds];
         var draw = new FaultDraw(prng, nodes, From, HealAt - Second, new FaultPlan());
         var spares = prng.Chance(250) ? nodes + 2 : 0;
         if (spares > 0) RingChanges.OfPods(draw);
         else RingChanges.OfMachines(draw);
-        foreach (var kind in Kinds) kind.Draw(draw with { Prng = new Prng(prng.NextUInt64()), Nodes = nodes + spares });
+        foreach (var kind in kinds) kind.Draw(draw with { Prng = new Prng(prng.NextUInt64()), Nodes = nodes + spares });
         return new ScenarioPlan
         {
             Faults = draw.Plan,
@@ -66,21 +67,23 @@ internal static class MethodsScenario
 
             // Runs may have to wait until a lost pod is removed.
             Within = 400 * Second,
-            Checkers = static work => Start(work!),
+            Checkers = static _ => [],
         };
     }
 
-    private static IReadOnlyList<IChecker> Start(Workload work)
+    public static MethodLedger StartWorkers(Simulator cluster)
     {
-        var cluster = work.Cluster;
         var ledger = new MethodLedger(cluster, workers: 1);
 
         // Each side of a partition needs a worker, or it could not show that it decides.
         foreach (var node in cluster.Nodes) ledger.StartWorker(node);
-        var workload = new MethodWorkload(ledger, "order", From - Second, HealAt - (8 * Second));
-        workload.Start(Keys);
-        workload.StartLongRuns(LongRuns);
-        workload.StartRaces();
+        return ledger;
+    }
+
+    /// <summary>Returns the checkers, and starts the operator that they rely on.</summary>
+    public static IReadOnlyList<IChecker> CheckersOf(Workload work, MethodLedger ledger)
+    {
+        var cluster = work.Cluster;
         RingChanges.RemoveUnheardLeavers(cluster);
         return
         [
@@ -93,10 +96,22 @@ internal static class MethodsScenario
         ];
     }
 
-    private static void AimAtWrite(FaultDraw draw)
+    private static ScenarioPlan Plan(Prng prng, int nodes) => PlanFaults(prng, nodes, Aims) with { Checkers = static work => Start(work!) };
+
+    private static IReadOnlyList<IChecker> Start(Workload work)
+    {
+        var ledger = StartWorkers(work.Cluster);
+        var workload = new MethodWorkload(ledger, "order", From - Second, HealAt - (8 * Second));
+        workload.Start(Keys);
+        workload.StartLongRuns(LongRuns);
+        workload.StartRaces();
+        return CheckersOf(work, ledger);
+    }
+
+    private static void AimAtWrite(FaultDraw draw, CellKind[] aims)
     {
         var (at, length) = draw.Prng.Chance(400) ? draw.Window(0.1, 2) : draw.Window(10, 20);
-        draw.Plan.Add(at, new AfterWriteFault(draw.Prng.Pick(Aims), length, draw.Prng.NextUInt64()));
+        draw.Plan.Add(at, new AfterWriteFault(draw.Prng.Pick(aims), length, draw.Prng.NextUInt64()));
     }
 
     // Some machines return just as others fail, so they meet none that has the last decisions.

@@ -6,7 +6,7 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Simulation.Methods;
 
 /// <summary>What a client has asked of one run, and was told. A child method shares the submission of its top-level run.</summary>
-internal sealed class SubmittedRun(SubmitCommand submit)
+internal class SubmittedRun(SubmitCommand submit)
 {
     public SubmitCommand Submit => submit;
 
@@ -49,6 +49,15 @@ internal sealed class SubmittedRun(SubmitCommand submit)
 
     public List<SentEvent> Events { get; } = [];
 
+    /// <summary>The events that it may receive. A run of an entity also receives those that were sent to an earlier run.</summary>
+    public virtual IEnumerable<SentEvent> ReceivableEvents => Events;
+
+    /// <summary>The runs whose fork would also affect this one.</summary>
+    public virtual IEnumerable<WorkflowId> RunsOfKey => [Id];
+
+    /// <summary>True if further reads are unlikely to show anything new.</summary>
+    public virtual bool IsSettled => false;
+
     /// <summary>True if the last read, which came after the heal, has found no such run.</summary>
     public bool IsMissing { get; set; }
 
@@ -69,7 +78,7 @@ internal sealed class SubmittedRun(SubmitCommand submit)
 }
 
 /// <summary>An event that a client repeats until it is answered.</summary>
-internal sealed record SentEvent(string Id, long SentTrueMs)
+internal record SentEvent(string Id, long SentTrueMs)
 {
     /// <summary>True once the sender was told that the run has ended.</summary>
     public bool WasTooLate { get; set; }

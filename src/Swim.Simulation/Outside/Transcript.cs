@@ -46,6 +46,8 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public void OnAnswered(Command command, TimeSpan askedAt, Reply reply)
     {
+        // Entities have their own checkers.
+        if (command is SubmitCommand { Id: var id } && !_documents.ContainsKey(id)) return;
         if (command is SubmitCommand { Terms.IsReusable: true } && reply is Submitted keyed) ExpectLateCall(keyed.Id);
         if (command is SubmitCommand submit && reply is Submitted submitted) OnSubmitted(submit, submitted, askedAt);
         if (command is GetCommand get && Find(get.Id) is { } job && askedAt >= job.ReadAt) OnRead(job, askedAt, reply);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Sabotage;
@@ -18,7 +19,7 @@ public sealed record CommandLine
                sim.sh --shrink --scenario NAME --nodes N --seed S [--json]
                sim.sh --minutes M --scenario NAME [--nodes N] [--seed FIRST]
           --scenario  one or more of those below (default {Scenario.Default})
-          --nodes     how many nodes, 1 to 1000 (default 30; in everything and methods 1, 2, 3 or 5, by the seed)
+          --nodes     how many nodes, 1 to 1000 (default 30; in everything, methods and entities 1, 2, 3 or 5, by the seed)
           --seed      one run (default 1)
           --seeds     one run for each seed from A to B
           --json      the last line of standard output is one JSON object
@@ -75,10 +76,11 @@ public sealed record CommandLine
     /// <summary>The run of the first scenario with that seed.</summary>
     public RunSpec Spec(ulong seed) => Cut with { Scenario = Scenarios[0], Nodes = NodesFor(seed), Seed = seed };
 
-    private int NodesFor(ulong seed) =>
-        !HasNodes && (Scenarios[0] == EverythingScenario.Scenario || Scenarios[0] == MethodsScenario.Scenario)
-            ? SeedHunt.NodesFor(seed)
-            : Nodes;
+    private int NodesFor(ulong seed)
+    {
+        Scenario[] sizedBySeed = [EverythingScenario.Scenario, MethodsScenario.Scenario, EntitiesScenario.Scenario];
+        return !HasNodes && sizedBySeed.Contains(Scenarios[0]) ? SeedHunt.NodesFor(seed) : Nodes;
+    }
 
     /// <summary>Reads the arguments; null with a <paramref name="fault"/> that says what is wrong.</summary>
     public static CommandLine? TryRead(IReadOnlyList<string> arguments, out string fault)

@@ -2,6 +2,7 @@ using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Lies;
 using Swim.Simulation.Checkers.Methods;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Lies;
@@ -12,8 +13,8 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Scenarios;
 
 /// <summary>
-/// One member sends false cells about schedules, control flow, sagas and workflow methods. Nothing is promised of those, only of the
-/// nodes and of later work.
+/// One member sends false cells about schedules, control flow, sagas, workflow methods and entities. Nothing is promised of those,
+/// only of the nodes and of later work.
 /// </summary>
 internal static class LiarScenario
 {
@@ -73,6 +74,7 @@ internal static class LiarScenario
         var methods = new MethodLedger(work.Cluster, workers: 2);
         new MethodWorkload(methods, "order", 4 * Second, SilentFrom - (4 * Second)) { BucketCount = BucketCount }.Start(keys: 5);
         new MethodWorkload(methods, "later", SilentFrom, SilentFrom + (5 * Second)) { BucketCount = BucketCount }.Start(keys: 2);
+        new EntityWorkload(methods, 4 * Second, SilentFrom - (4 * Second)) { BucketCount = BucketCount }.Start(count: 2);
         return
         [
             new LiesAreMergedChecker(liar),

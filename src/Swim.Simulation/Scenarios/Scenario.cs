@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Methods;
 
@@ -59,6 +60,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         .. SagaScenarios.All,
         .. ScheduleScenarios.All,
         MethodsScenario.Scenario,
+        EntitiesScenario.Scenario,
         LiarScenario.Scenario,
         WorkersScenario.Moves,
         MixedScenario.Scenario,

@@ -29,6 +29,7 @@ public sealed class EveryScenarioTests
     [InlineData("everything", 1, 1)]
     [InlineData("everything", 3, 2)]
     [InlineData("methods", 3, 1)]
+    [InlineData("entities", 3, 1)]
     [InlineData("flow", 3, 1)]
     [InlineData("sagas", 3, 1)]
     [InlineData("schedules", 3, 1)]

@@ -14,7 +14,7 @@ internal sealed class EventsCountOnceChecker(MethodLedger ledger) : MethodChecke
         if (received.Distinct().Count() < received.Count) return "receives an event again";
         if (Ledger.WasDeleted(made.Run)) return null;
         var run = Ledger.Runs.First(one => one.Id == made.Run);
-        if (received.Except(run.Events.Select(static sent => sent.Id)).Any()) return "receives the event of another run";
+        if (received.Except(run.ReceivableEvents.Select(static sent => sent.Id)).Any()) return "receives the event of another run";
         var cancels = run.Cancels.Where(cancel => !MayBeOlder(run, made, cancel));
         var stops = InputsOf(made).Any(static input => input.Kind == InputKind.Cancelled) ? run.Forces : run.Forces.Concat(cancels);
         return stops.FirstOrDefault(stop => made.Before?.At > stop.AcknowledgedAt && !MayBeLifted(run, stop, made)) is { } missed
@@ -48,7 +48,7 @@ internal sealed class EventsCountOnceChecker(MethodLedger ledger) : MethodChecke
         var latestMs = Ledger.Cluster.TrueMs - (Ledger.Cluster.Elapsed - latest)?.TotalMilliseconds;
         return made.Request.Inputs.All(input => input.Kind switch
         {
-            InputKind.Event => run.Events.Exists(sent => sent.Id == input.EventId && sent.SentTrueMs < latestMs),
+            InputKind.Event => run.ReceivableEvents.Any(sent => sent.Id == input.EventId && sent.SentTrueMs < latestMs),
             InputKind.Due => made.OpeningOf(input.Step).DeadlineMs < latestMs,
             _ => (Ledger.SourceOf(input)?.At ?? Ledger.DecisionOf(input)?.At) < latest,
         });

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Workflows.Documents;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Checkers.Methods;
@@ -40,6 +41,10 @@ internal sealed class JournalsReplayChecker(MethodLedger ledger) : MethodChecker
             ? last.End?.Kind
             : null;
 
+    private string? NameOf(MadeDecision made, DecisionInput signal) => Ledger.Find(made.Run) is EntityRun run
+        ? run.Entity.Messages.Find(message => message.Id == signal.EventId)?.Name
+        : MethodDocuments.Approval;
+
     private bool IsTrue(MadeDecision made, DecisionInput input)
     {
         var opening = made.OpeningOf(input.Step);
@@ -50,7 +55,7 @@ internal sealed class JournalsReplayChecker(MethodLedger ledger) : MethodChecker
             InputKind.Succeeded => Ledger.SourceOf(input) is { } source && JsonNode.DeepEquals(source.Arguments, MethodJson.Read(opening.Json)),
             InputKind.Failed => opening.Kind == CommandKind.Call,
             InputKind.Due => opening.DeadlineMs > 0 && opening.DeadlineMs <= made.Request.TimeMs,
-            _ => opening.Name == MethodDocuments.Approval && input.Json.Span.SequenceEqual(CanonicalJson.Write(input.EventId)),
+            _ => opening.Name == NameOf(made, input) && input.Json.Span.SequenceEqual(CanonicalJson.Write(input.EventId)),
         };
     }
 }

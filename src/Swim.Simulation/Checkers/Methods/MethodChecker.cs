@@ -43,7 +43,7 @@ internal abstract class MethodChecker : IChecker, IWatcher
         _executions = Ledger.Executions.Count;
     }
 
-    public string? FindViolation(Simulator cluster) =>
+    public virtual string? FindViolation(Simulator cluster) =>
         _violation ?? First(Judged.Select(run => OfRun(run) is { } wrong && !IsExcused(run) ? $"{run} {wrong}" : null));
 
     protected static string? First(IEnumerable<string?> violations) => violations.FirstOrDefault(static wrong => wrong is not null);
@@ -67,5 +67,5 @@ internal abstract class MethodChecker : IChecker, IWatcher
     }
 
     private bool HasLostQuorum(WorkflowId run) =>
-        Ledger.Cluster.Evidence.LostQuorum(run) && Ledger.Cluster.Excuses.Use(Excuse.QuorumLost, run);
+        (Ledger.Find(run)?.RunsOfKey ?? [run]).Any(Ledger.Cluster.Evidence.LostQuorum) && Ledger.Cluster.Excuses.Use(Excuse.QuorumLost, run);
 }

@@ -5,7 +5,7 @@ namespace Swim.Simulation.Checkers.Methods;
 
 /// <summary>
 /// All decisions that were carried out under one key lie on one chain, and that is the journal in the end. A retry by hand makes those
-/// void that follow the last call of a run that has ended. No fork is reported.
+/// void that follow the last call or reply of a run that has ended. No fork is reported.
 /// </summary>
 internal sealed class OneHistoryChecker(MethodLedger ledger) : MethodChecker(ledger)
 {
@@ -46,7 +46,8 @@ internal sealed class OneHistoryChecker(MethodLedger ledger) : MethodChecker(led
             : $"has a journal of {stored.Count} decisions, which are not the {carriedOut.Count} that were carried out";
     }
 
-    private static bool IsIrrevocable(MadeDecision made) => made.Calls.Count > 0 || made.End?.Kind == CommandKind.Return;
+    private static bool IsIrrevocable(MadeDecision made) =>
+        made.HasEffects || made.HasSuccessor || made is { End.Kind: CommandKind.Return, Continues: false };
 
     private bool MayBeVoid(MadeDecision first, TimeSpan by)
     {
@@ -54,7 +55,7 @@ internal sealed class OneHistoryChecker(MethodLedger ledger) : MethodChecker(led
         var retriesNeeded = 1 + _replaced.Count(other => other.Run == run.Id && other.At < first.At && !Ledger.WasDeleted(run.Id, other.At));
         var branch = Ledger.Decisions.Where(made => made.Run == run.Id && made.Chain.Contains(first)).ToList();
         return run.Root.Retries.Count(retry => retry.SentAt < by) >= retriesNeeded
-            && first.Before is not { Calls: [] }
+            && first.Before is not { HasEffects: false }
             && (run.MayBeForced || branch.Exists(static made => made.End is not null))
             && !branch.Exists(static made => made.IsCarriedOut && IsIrrevocable(made));
     }

@@ -40,7 +40,7 @@ internal sealed class RunsEndChecker(MethodLedger ledger, string prefix = "") : 
         if (Ledger.LastOf(run) is not { } head) return hasSucceeded ? "has succeeded without a decision" : null;
         var isRight = run.HasEndedWithoutCode
             ? run.MayBeForced && head.End is null && !hasSucceeded
-            : head.End is { } end && end.Kind == CommandKind.Return == hasSucceeded;
+            : head.End is { } end && (end.Kind == CommandKind.Return && (!head.Continues || head.HasSuccessor)) == hasSucceeded;
         return isRight ? null : $"is {view.State} {view.Tasks[^1].Failure?.Code}, which {head} does not say";
     }
 

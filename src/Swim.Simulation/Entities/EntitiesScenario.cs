@@ -1,0 +1,50 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Checkers.Entities;
+using Swim.Simulation.Methods;
+using Swim.Simulation.Scenarios;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Entities;
+
+/// <summary>Entities continue from run to run under the faults of <c>methods</c>, while their old runs are sealed and deleted.</summary>
+internal static class EntitiesScenario
+{
+    private const int Entities = 2;
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly ForgettingOptions ShortRetention = new() { Retention = 21 * Second, Grace = 10 * Second, HintTtl = 5 * Second };
+
+    // These are the writes of a handover, and those that race it.
+    private static readonly CellKind[] Aims =
+    [
+        CellKind.JournalEntry, CellKind.FirmEntry, CellKind.Definition, CellKind.Definition, CellKind.Event, CellKind.Event,
+        CellKind.Successor, CellKind.Successor, CellKind.Released, CellKind.PhaseEntered, CellKind.Tombstone,
+    ];
+
+    public static Scenario Scenario { get; } =
+        new("entities", "entities take signals and requests and continue as new runs, with the faults of methods", Plan);
+
+    private static ScenarioPlan Plan(Prng prng, int nodes)
+    {
+        var expires = prng.Chance(650);
+        var plan = MethodsScenario.PlanFaults(prng, nodes, Aims);
+        return plan with
+        {
+            Forgetting = expires ? ShortRetention : new ForgettingOptions(),
+            Sealing = !expires || prng.Chance(700) ? SealedScenarios.DrawOptions(prng) : null,
+            Checkers = work => Start(work!, plan.HealAt, expires),
+        };
+    }
+
+    private static List<IChecker> Start(Workload work, TimeSpan healAt, bool expires)
+    {
+        var ledger = MethodsScenario.StartWorkers(work.Cluster);
+        var entities = new EntityWorkload(ledger, 3 * Second, healAt - Second).Start(Entities);
+        List<IChecker> checkers = [.. Promises.OfEntities(ledger, entities), .. MethodsScenario.CheckersOf(work, ledger)];
+        if (expires) checkers.AddRange([new NoResurrectionChecker(), new EntitiesExpireChecker(entities)]);
+        if (work.Cluster.World.Sealing is not null) checkers.AddRange([new SumsMatchPacksChecker(), new NoPackIsLostChecker()]);
+        return checkers;
+    }
+}
