@@ -3,6 +3,8 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Simulation.Backups;
+using Swim.Simulation.Entities;
+using Swim.Simulation.Everything;
 using Swim.Simulation.Evidence;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Workloads;
@@ -63,6 +65,20 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         where !cells.Home!.Workflows.Any(static other => other is { IsOpen: true, IsPaused: true })
         select $"the method {cells.Id} has not ended on the new n{node.Index}").FirstOrDefault();
 
+    // An entity continues until it receives this signal. The first one is sent late enough for most chains to continue once more.
+    private static void CloseEntities(Simulator cluster)
+    {
+        var caller = new Caller(cluster, "closing entities");
+        caller.Repeat(Paused, () =>
+        {
+            var open = cluster.UpNodes.SelectMany(static node => node.Replica!.Held).SelectMany(static bucket => bucket.Workflows)
+                .Where(static cells => cells is { IsOpen: true, Definition.Name: EntityDocuments.WorkflowName });
+            foreach (var id in open.Select(static cells => cells.Id).Distinct().ToList())
+                caller.Ask(new SignalCommand(Caller.Namespace, id, EntityDocuments.Close, "after restore", "null"u8.ToArray()));
+            return true;
+        });
+    }
+
     private string? WhyNotEnded(Simulator cluster, Submission run)
     {
         // Nobody sends events to the restored cluster or resumes its workflows, and it has no workers.
@@ -117,6 +133,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         foreach (var pause in cluster.Nodes[0].Replica!.PoolPauses)
             restored.Ask(new PoolPausesCommand(pause.Namespace, pause with { IsPaused = false, Rate = "" }));
 
+        CloseEntities(cluster);
         string? Open() => promised.Select(run => WhyNotEnded(cluster, run)).FirstOrDefault(static why => why is not null);
         if (!cluster.RunUntil(() => Open() is null, Within)) return Open();
 

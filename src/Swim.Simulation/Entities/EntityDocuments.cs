@@ -9,6 +9,8 @@ namespace Swim.Simulation.Entities;
 /// <summary>The document and the input of an entity's runs, and the names of its signals.</summary>
 internal static class EntityDocuments
 {
+    public const string WorkflowName = "entity";
+
     /// <summary>The handler of <c>add</c> is synchronous, that of <c>work</c> calls a step, and that of <c>ask</c> replies.</summary>
     public const string Add = "add", Work = "work", Ask = "ask", Close = "close";
 
@@ -27,7 +29,7 @@ internal static class EntityDocuments
     {
         var arguments = Formula.Fields(("entity", "$INPUT.entity"));
         var method = Formula.Fields(("id", "run"), ("tool", MethodDocuments.Method), ("replay", true), ("arguments", arguments));
-        var document = Formula.Fields(("name", "entity"), ("tasks", new JsonArray(method)), ("output", "$OUTPUT[run]"));
+        var document = Formula.Fields(("name", WorkflowName), ("tasks", new JsonArray(method)), ("output", "$OUTPUT[run]"));
         return WorkflowGenerator.Canonical(document);
     }
 }

@@ -5,7 +5,7 @@ using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Entities;
 
-/// <summary>Cancels, retries and deletes the runs of an entity until the heal. Afterward it closes every chain that is still open.</summary>
+/// <summary>Cancels, retries and deletes the runs of an entity until the heal. Afterward it closes every open chain.</summary>
 internal sealed class EntityOperator(MethodLedger ledger, Entity entity)
 {
     private const int RetriesMax = 2;

@@ -6,7 +6,7 @@ using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Entities;
 
-/// <summary>Sends bursts of messages to an entity until the heal, and awaits each in turn. It starts the entity if the key is free.</summary>
+/// <summary>Sends bursts of messages to an entity until the heal, one at a time. It starts the entity if the key is free.</summary>
 internal sealed class EntitySender(MethodLedger ledger, Entity entity, string name, Action startEntity)
 {
     // A run's status lists at most 100 unreceived signals.

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Simulation.Entities;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
 using Swim.Simulation.Schedules;
@@ -98,6 +99,38 @@ public sealed class LeakTests
             client.Signal();
             AwaitEnd(client.Run.Id);
         });
+    }
+
+    [Fact]
+    public void Runs_of_an_entity_that_stays_open()
+    {
+        _cluster = Start(seals: true);
+        var ledger = new MethodLedger(Nodes.Simulator, workers: 1) { HasOperator = false };
+        var input = EntityDocuments.InputOf("chain", failsPerMille: 0);
+        var id = WorkflowId.FromKey("default", "entity", EntityDocuments.OfRun, input);
+        Do(new RaiseLevelCommand(Core.Workflows.LanguageLevel.OfJobControl));
+        Do(new SubmitCommand(id, "default", "entity", EntityDocuments.OfRun, input, AckLevel.K));
+
+        var before = AskUntil(runs: Few);
+        var after = AskUntil(runs: CountRuns() + (2 * More));
+
+        Assert.Equal("", string.Join("; ", FindGrown(before, after)));
+
+        int CountRuns() => ledger.Decisions.DistinctBy(static made => made.Run).Count();
+
+        Dictionary<string, long> AskUntil(int runs)
+        {
+            for (var left = 20 * runs; left > 0 && CountRuns() < runs; left--)
+            {
+                var newest = Assert.IsType<Found>(Nodes.Ask(new FindCommand("default", "entity"))).Id;
+                var request = new SignalCommand("default", newest, EntityDocuments.Ask, $"{runs}-{left}", "1"u8.ToArray());
+                Nodes.Ask(request with { Wait = TimeSpan.FromSeconds(5) });
+            }
+
+            Assert.InRange(CountRuns(), runs, int.MaxValue);
+            Nodes.Run(60);
+            return CollectionCensus.Of(Nodes.Simulator.UpNodes);
+        }
     }
 
     [Fact]
@@ -210,15 +243,20 @@ public sealed class LeakTests
         Input = ScheduleChurn.LargeInput(extraBytes),
     };
 
+    private static List<string> FindGrown(Dictionary<string, long> before, Dictionary<string, long> after) =>
+    [
+        .. after.Where(entry => entry.Value - before.GetValueOrDefault(entry.Key) > More / 2)
+            .Where(static entry => !MayGrow.Any(name => entry.Key.StartsWith(name, StringComparison.Ordinal)))
+            .Select(entry => $"{entry.Key}: {before.GetValueOrDefault(entry.Key)} to {entry.Value}"),
+    ];
+
     private static void AssertNoGrowth(SealingCluster nodes, Action<string> cycle, int settleSeconds, bool leavesCell)
     {
         const int CellBytes = 104;
         var (bytesBefore, before) = Run(0, Few);
         var (bytesAfter, after) = Run(Few, More);
 
-        var grown = after.Where(entry => entry.Value - before.GetValueOrDefault(entry.Key) > More / 2)
-            .Where(static entry => !MayGrow.Any(name => entry.Key.StartsWith(name, StringComparison.Ordinal)))
-            .Select(entry => $"{entry.Key}: {before.GetValueOrDefault(entry.Key)} to {entry.Value}").ToList();
+        var grown = FindGrown(before, after);
         var expectedBytes = bytesBefore + (leavesCell ? Members * More * CellBytes : 0);
         if (bytesAfter != expectedBytes) grown.Add($"{bytesAfter} bytes are held instead of {expectedBytes}");
         Assert.True(grown.Count == 0, string.Join("; ", grown));

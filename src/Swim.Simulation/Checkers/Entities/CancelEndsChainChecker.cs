@@ -21,7 +21,8 @@ internal sealed class CancelEndsChainChecker(MethodLedger ledger, IReadOnlyList<
         base.Look(cluster);
         foreach (var run in entities.SelectMany(static entity => entity.Runs))
         {
-            if (run.Successors is [var successor, ..]) Note(run.Id, run, OfCancellations(run, successor) ?? OfKeyCancellations(run, successor));
+            if (run.Successors is not [var successor, ..]) continue;
+            Note(run.Id, run, OfCancellations(run, successor) ?? OfKeyCancellations(run, successor));
         }
     }
 

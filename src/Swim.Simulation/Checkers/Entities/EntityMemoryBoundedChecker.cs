@@ -44,8 +44,8 @@ internal sealed class EntityMemoryBoundedChecker(IReadOnlyList<Entity> entities)
     // A run that was loaded for a read leaves the memory again by itself.
     private static string? OfFinishedRuns(Entity entity, Bucket bucket, long fileBytes)
     {
-        var continued = entity.Runs.Where(static run => run.Successors.Count > 0).Select(run => bucket.Find(run.Id)).OfType<WorkflowCells>();
-        var unsealed = continued.Where(run => !bucket.IsLoaded(run.Id.Place)).ToList();
+        var continued = entity.Runs.Where(static run => run.Successors.Count > 0).Select(run => bucket.Find(run.Id));
+        var unsealed = continued.OfType<WorkflowCells>().Where(run => !bucket.IsLoaded(run.Id.Place)).ToList();
         var bytes = unsealed.Sum(static run => run.HeldBytes);
         return bytes > fileBytes ? $"keeps {unsealed.Count} finished runs with {bytes} bytes in memory" : null;
     }

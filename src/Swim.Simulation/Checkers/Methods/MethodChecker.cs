@@ -67,5 +67,6 @@ internal abstract class MethodChecker : IChecker, IWatcher
     }
 
     private bool HasLostQuorum(WorkflowId run) =>
-        (Ledger.Find(run)?.RunsOfKey ?? [run]).Any(Ledger.Cluster.Evidence.LostQuorum) && Ledger.Cluster.Excuses.Use(Excuse.QuorumLost, run);
+        (Ledger.Find(run)?.RunsOfKey ?? [run]).Any(Ledger.Cluster.Evidence.LostQuorum)
+        && Ledger.Cluster.Excuses.Use(Excuse.QuorumLost, run);
 }
