@@ -33,7 +33,7 @@ internal sealed class EntityWorkload(MethodLedger ledger, TimeSpan from, TimeSpa
         return entities;
     }
 
-    // A real node raises the level when a worker first replies or continues.
+    // This is done at the start, because a simulated node doesn't hold back a worker's answer while it raises the level.
     private void RaiseLevel()
     {
         var isRaised = false;

@@ -41,8 +41,10 @@ internal sealed class MadeDecision(WorkflowId run, DecisionRequest request, Made
     /// <summary>True once a node has written the run that it continues as.</summary>
     public bool HasSuccessor { get; set; }
 
+    public bool Replies => Commands.Any(static command => command.Kind == CommandKind.Reply);
+
     /// <summary>True if it starts a call or replies to a request.</summary>
-    public bool HasEffects => Calls.Count > 0 || Commands.Any(static command => command.Kind == CommandKind.Reply);
+    public bool HasEffects => Calls.Count > 0 || Replies;
 
     public DecisionCommand? End => Commands is [.., { EndsRun: true } end] ? end : null;
 

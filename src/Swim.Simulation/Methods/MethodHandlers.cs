@@ -54,6 +54,13 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
     private static ServedPool Pool(string name, params string[] tools) =>
         new(name, Slots, [.. tools.Select(static tool => new HandlerOffer(tool, Timeout: TimeSpan.FromMinutes(5)))]);
 
+    // A real node raises the level for each answer that needs it, so the level returns after the loss of every disk that had it.
+    private static void RaiseLevel(SimNode node)
+    {
+        if (node is { Serves: true, Replica.ClusterLevel: < JournalLimits.LevelOfChains })
+            node.Ask(new RaiseLevelCommand(JournalLimits.LevelOfChains), static _ => { });
+    }
+
     private ToolOutcome RunStep(SimAttempt attempt)
     {
         if (ledger.Cluster.World.SkipsHandler(attempt.Assignment.Dispatch.Arguments))
@@ -114,6 +121,7 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
         if (instance.HasMetBug && !ledger.IsBugFixed(asked.Run)) return ToolOutcome.Failed("EXCEPTION", "The code has a bug.");
         var made = ledger.OnDecided(asked.Run, asked.Request, answer.Commands, instance.Received);
         _cache[asked.Run] = instance;
+        if (made.Continues || made.Replies) RaiseLevel(asked.Node);
 
         // A slow last decision gives a signal time to arrive after the poll has expired.
         var takes = TimeSpan.FromMilliseconds(prng.Next(prng.Chance(made.EndsDrain ? 600 : 100) ? 1_500 : 5));
