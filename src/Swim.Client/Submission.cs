@@ -96,7 +96,8 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         {
             // A run that is deleted has no name any more. Its tombstone is as durable as it was.
             var run = await HeadOfAsync(client, holder, cancel).ConfigureAwait(false);
-            if (run is not null && run.Name != Name && !Aliases.Contains(run.Name)) throw TakenByOther(taken, run);
+            if (run is not null && run.Name != Name && !Aliases.Contains(run.Name))
+                throw TakenByOther(Request.IdempotencyKey, Name, run, taken);
             return new WorkflowHandle(client, holder, Request.Namespace) { IsExisting = true, Acked = run?.Durable ?? AckLevel.K };
         }
     }
@@ -122,10 +123,14 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         }
     }
 
-    private SwimException TakenByOther(SwimException taken, Workflow run)
+    /// <summary>Returns the error for a key that another kind of work has.</summary>
+    public static SwimException TakenByOther(string key, string? name, Workflow run, SwimException? inner)
     {
-        var message = $"The key '{Request.IdempotencyKey}' belongs to workflow {run.WorkflowId}, which is '{run.Name}' and not '{Name}'. "
+        var message = $"The key '{key}' belongs to workflow {run.WorkflowId}, which is '{run.Name}' and not '{name}'. "
             + "Keys are shared in a namespace: give each kind of work its own prefix.";
-        return new SwimException(StatusCode.AlreadyExists, taken.Code, message, retryable: false, inner: taken) { Holder = run.WorkflowId };
+        return new SwimException(StatusCode.AlreadyExists, "KEY_TAKEN", message, retryable: false, inner: inner)
+        {
+            Holder = run.WorkflowId,
+        };
     }
 }

@@ -43,7 +43,9 @@ public static class EntityCalls
     /// <param name="workflow">The workflow.</param>
     /// <param name="event">The signal to send.</param>
     /// <param name="payload">The payload, which can have up to 32 KiB of JSON.</param>
-    /// <param name="eventId">The ID. Repeat the call with the same ID and a handle to the same run.</param>
+    /// <param name="eventId">
+    /// The ID. To repeat the call, use the same ID and the same run. That must be one of the 32 newest runs of its chain.
+    /// </param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>A response that says whether the signal was a duplicate, and which run took it.</returns>
     /// <exception cref="SwimException">The workflow doesn't exist or has finished, or the cluster is unavailable.</exception>
@@ -65,7 +67,7 @@ public static class EntityCalls
     /// <param name="payload">The payload, which can have up to 32 KiB of JSON.</param>
     /// <param name="eventId">
     /// An ID that makes the call safe to repeat, or <see langword="null"/> to generate one. A call with the same ID and a handle to
-    /// the same run gets the same reply.
+    /// the same run gets the same reply, as long as that is one of the 32 newest runs of its chain.
     /// </param>
     /// <param name="cancel">A token to stop waiting. It doesn't withdraw the request.</param>
     /// <returns>The handler's reply.</returns>
@@ -89,7 +91,7 @@ public static class EntityCalls
     /// <param name="request">The request to send.</param>
     /// <param name="eventId">
     /// An ID that makes the call safe to repeat, or <see langword="null"/> to generate one. A call with the same ID and a handle to
-    /// the same run gets the same reply.
+    /// the same run gets the same reply, as long as that is one of the 32 newest runs of its chain.
     /// </param>
     /// <param name="cancel">A token to stop waiting. It doesn't withdraw the request.</param>
     /// <returns>The handler's reply.</returns>

@@ -36,14 +36,17 @@ public sealed class SwimEntity
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>A handle to the newest run, which has finished if the entity has.</returns>
     /// <exception cref="ArgumentException">The entity's lambda doesn't call a workflow method, or its options are invalid.</exception>
-    /// <exception cref="SwimException">The cluster is unavailable or rejected the workflow.</exception>
+    /// <exception cref="SwimException">Another kind of work has the key, or the cluster is unavailable.</exception>
     public async Task<WorkflowHandle> StartAsync(CancellationToken cancel = default)
     {
-        if (await _client.FindAsync(Key, _options.Namespace, cancel).ConfigureAwait(false) is { } newest) return newest;
-        var submission = JobCalls.Write(_client, _start, _options);
-        if (!_client.Handlers.Find(HandlerCall.Of((MethodCallExpression)_start.Body)).Task.IsWorkflow)
-            throw new ArgumentException($"{submission.Name} is a handler. An entity needs a method that is marked with [SwimWorkflow].");
-        return await submission.StartAsync(_client, cancel).ConfigureAwait(false);
+        var target = _start.Body is MethodCallExpression call ? HandlerCall.Of(call) : JobCall.Read(_start).Target;
+        var method = _client.Handlers.Find(target).Task;
+        if (!method.IsWorkflow)
+            throw new ArgumentException($"{method.Name} is a handler. An entity needs a method that is marked with [SwimWorkflow].");
+        if (await _client.FindAsync(Key, _options.Namespace, cancel).ConfigureAwait(false) is not { } newest)
+            return await JobCalls.Write(_client, _start, _options).StartAsync(_client, cancel).ConfigureAwait(false);
+        await CheckHolderAsync(newest.Id, method, cancel).ConfigureAwait(false);
+        return newest;
     }
 
     /// <summary>Starts the entity if necessary, and sends it a signal.</summary>
@@ -111,6 +114,16 @@ public sealed class SwimEntity
     public override string ToString() => Key;
 
     private async Task<string> FindRunAsync(CancellationToken cancel) => (await StartAsync(cancel).ConfigureAwait(false)).Id;
+
+    // Keys are shared in a namespace. A chain can continue as another method, so the name of its first run counts too.
+    private async Task CheckHolderAsync(string id, SwimTaskAttribute method, CancellationToken cancel)
+    {
+        var request = new V1.GetWorkflowRequest { Namespace = _options.Namespace, WorkflowId = id, PageSize = 1 };
+        var run = await _client.Caller.PageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false);
+        if (run.Name == method.Name || method.Aliases.Contains(run.Name)) return;
+        if (run.Chain is { RunNumber: > 1 } chain) await CheckHolderAsync(chain.FirstId, method, cancel).ConfigureAwait(false);
+        else throw Submission.TakenByOther(Key, method.Name, run, inner: null);
+    }
 
     // A key stays taken for a while after its workflow is deleted. Callers shouldn't have to handle that as a separate case.
     private async Task<T> EndedIfDeletedAsync<T>(Task<T> call)

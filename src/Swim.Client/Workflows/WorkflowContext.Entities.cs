@@ -10,7 +10,7 @@ public sealed partial class WorkflowContext
 {
     /// <summary>Gets a value indicating whether the run is long enough that it should call <see cref="ContinueAs"/>.</summary>
     /// <remarks>
-    /// The value is <see langword="true"/> once the run has started 2,000 steps, or has received 8 MiB of results and payloads. It is the
+    /// The value is <see langword="true"/> once the run has started 2,000 steps, or has received 2 MiB of results and payloads. It is the
     /// same in a replay.
     /// </remarks>
     public bool IsLong => _run.Steps.IsLong;

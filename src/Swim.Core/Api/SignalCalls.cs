@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Planning;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
@@ -53,6 +54,10 @@ internal sealed class SignalCalls(
         return signal.IsRequest && mailbox.Method is null ? NoMethod : null;
     }
 
+    // The sender may have addressed a key or an earlier run, and can't tell which run has finished, or how.
+    private static Refused Ended(WorkflowCells run) =>
+        Signals.MethodEnded with { Message = $"{Signals.MethodEnded.Message} Run {run.Id} is {EnumName.Of(run.Run!.Outcome)}." };
+
     // A journal holds only firm decisions, so every caller gets the same reply.
     private static RequestReply? ReplyTo(WorkflowCells run, SignalCommand request)
     {
@@ -88,7 +93,7 @@ internal sealed class SignalCalls(
         if (mailbox.Method is not { HasFinished: true } method || method.Journal.Inbox.HasReceived(signal.Name, signal.EventId))
             return serve();
         if (method.LacksEnd) return OwnerRefusals.NotYet;
-        return method.Journal.Successor is null ? Signals.MethodEnded : redirects.Redirect(asker, mailbox, signal);
+        return method.Journal.Successor is null ? Ended(mailbox) : redirects.Redirect(asker, mailbox, signal);
     }
 
     // Returns null while the method may still reply.
@@ -100,6 +105,6 @@ internal sealed class SignalCalls(
         if (!method.HasFinished) return null;
         if (method.LacksEnd) return OwnerRefusals.NotYet;
         if (receiver is not null) return Unanswered;
-        return journal.Successor is null ? Signals.MethodEnded : redirects.RedirectOf(run, request);
+        return journal.Successor is null ? Ended(run) : redirects.RedirectOf(run, request);
     }
 }

@@ -10,9 +10,9 @@ internal static class RunLimits
     public const int StatusBytesMax = 32 << 10;
     public const int ReplyBytesMax = 32 << 10;
 
-    // Replays depend on these two values, so they must never change.
+    // Replays depend on these two values, so they must never change. Such a run and a full backlog fit on the smallest node.
     public const int StepsOfLongRun = 2_000;
-    public const int ReceivedBytesOfLongRun = 8 << 20;
+    public const int ReceivedBytesOfLongRun = 2 << 20;
 
     public const int CodeLengthMax = 64;
     public const int MessageLengthMax = 1_024;

@@ -20,6 +20,7 @@ internal static class MethodRetry
     {
         { Lineage: not null } => Refuse("IS_CHILD", $"A step is retried with its run: swim retry {cells.RootId}"),
         { IsOpen: true } => Refuse("NOTHING_TO_RETRY", "The run has not ended. If it is blocked, it tries again by itself."),
+        { NewestRun.Id: var newest } => Refuse("NOTHING_TO_RETRY", $"The run has continued. To retry a later run: swim retry {newest}"),
         { Run.Outcome: WorkflowState.Succeeded } => Refuse("NOTHING_TO_RETRY", "The run has succeeded."),
         _ when command.NewKey || (command.Task.Length > 0 && command.Task != cells.Method!.Task.Id) =>
             Refuse("RETRY_ALL", $"A workflow method is retried as a whole, and with the same keys: swim retry {cells.Id}"),

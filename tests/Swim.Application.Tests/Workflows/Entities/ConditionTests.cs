@@ -238,8 +238,8 @@ public sealed class ConditionTests
         Assert.Equal("2000", await run.ResultAsync<string>());
     }
 
-    [Fact, Trait("Speed", "Slow")]
-    public async Task A_run_is_long_once_it_has_received_eight_mebibytes()
+    [Fact]
+    public async Task A_run_is_long_once_it_has_received_two_mebibytes()
     {
         var text = new SwimEvent<string>("text");
         await using var cluster = Start();
@@ -251,8 +251,8 @@ public sealed class ConditionTests
             return $"{count}";
         });
 
-        for (var sent = 0; sent < 256; sent++) await run.SignalAsync(text, new string('x', (32 << 10) - 2));
+        for (var sent = 0; sent < 64; sent++) await run.SignalAsync(text, new string('x', (32 << 10) - 2));
 
-        Assert.Equal("256", await run.ResultAsync<string>());
+        Assert.Equal("64", await run.ResultAsync<string>());
     }
 }

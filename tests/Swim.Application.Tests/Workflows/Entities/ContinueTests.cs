@@ -129,6 +129,12 @@ public sealed class ContinueTests
         var failed = (await cluster.Client.FindAsync("ledger"))!;
         Assert.Equal(WorkflowState.Failed, await failed.StateAsync());
 
+        var firstId = (await failed.StatusAsync()).Chain.FirstId;
+        var wrongRun = await Assert.ThrowsAsync<SwimException>(() => cluster.Client.RetryAsync(new() { WorkflowId = firstId }));
+        var ended = await Assert.ThrowsAsync<SwimException>(() => ledger.SignalAsync(Add, 4));
+        Assert.EndsWith($"swim retry {failed.Id}", wrongRun.Message, StringComparison.Ordinal);
+        Assert.EndsWith($"{failed.Id} is FAILED.", ended.Message, StringComparison.Ordinal);
+
         await cluster.Client.RetryAsync(new() { WorkflowId = failed.Id });
         await cluster.SettleAsync();
 
@@ -257,6 +263,27 @@ public sealed class ContinueTests
             () => cluster.RunAsync(wf => wf.CallAsync((Scripted scripted) => scripted.RunAsync(child))));
 
         Assert.Matches("INVALID_STEP: .*child workflow", blocked.Message);
+    }
+
+    [Fact]
+    public async Task An_entity_checks_that_its_key_belongs_to_a_chain_that_its_method_started()
+    {
+        await using var cluster = StartCluster();
+        await Of(cluster.Client).StartAsync();
+        var becomesLedger = Scripted.Child(static wf =>
+        {
+            wf.ContinueAs((Ledger ledger) => ledger.RunAsync(new() { 7 }, 5));
+            return Task.CompletedTask;
+        });
+
+        var taken = await Assert.ThrowsAsync<SwimException>(() => EntityOf("ledger").SignalAsync(Add, 1));
+        await EntityOf("other").StartAsync();
+        await cluster.SettleAsync();
+
+        Assert.Equal("KEY_TAKEN", taken.Code);
+        Assert.Equal([7], await EntityOf("other").AskAsync(Read));
+
+        SwimEntity EntityOf(string key) => cluster.Client.Entity(key, (Scripted scripted) => scripted.RunAsync(becomesLedger));
     }
 
     [Fact]
