@@ -151,6 +151,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory 
             return OwnerRefusals.NotYet;
         if (cells.OutlivingRun is { } newest)
             return Refuse("WORKFLOW_CONTINUED", $"This run holds the key of its chain. First delete the chain's newest run, {newest}.");
+        if (cells.MayLackNewestRun) return OwnerRefusals.NotYet;
         // Children that nothing follows are left to the collector.
         foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
             writes.Write(

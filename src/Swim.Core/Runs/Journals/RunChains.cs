@@ -35,6 +35,15 @@ internal static class RunChains
                 ? newest
                 : null;
 
+        /// <summary>
+        /// Gets whether this is a first run whose newest run seems gone, although that may be due to writes that this node hasn't received.
+        /// A link can arrive before its run, and a run's tombstone can arrive before the link to a later run.
+        /// </summary>
+        public bool MayLackNewestRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.Home is { } bucket
+            && (bucket.Forgotten.Find(newest) is { Dot: var deletion }
+                ? deletion.Seq > bucket.Context.SeenUpTo(deletion.Writer)
+                : run.OfKind(CellKind.Successor).Any(link => link.Timestamp >= bucket.Forgotten.Floor));
+
         /// <summary>Gets what a view shows of the chain, or null if the run has neither a predecessor nor a successor.</summary>
         public RunChain? ChainView => run.IsSuccessor || run.NextRun is not null
             ? new RunChain(
