@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workers;
 
@@ -127,6 +128,8 @@ internal sealed class MethodLedger
 
     private void OnDeleting(SimNode node, WorkflowCells root)
     {
+        // The ledger learns of a successor only once a disk has it, which can be as late as the deletion.
+        if (root.NextRun is { Id: var next } && Find(next) is null && !Cluster.Evidence.Writes.SubmissionsOf(next).Any()) return;
         var tree = Runs.FindAll(run => run.Root.Id == root.Id);
         var isBusy = Executions.Exists(execution => execution.Attempt.End is null && tree.Exists(run => run.Id == execution.MadeBy?.Run));
         if (isBusy || !tree.TrueForAll(run => new MethodClient(this, run).TryReadFinalState(node))) return;
