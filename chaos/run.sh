@@ -29,7 +29,7 @@ done
 
 readonly CHAOS="$ROOT/chaos/Swim.Chaos/bin/Release/net10.0/swim-chaos.dll"
 readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short partition-symmetric partition-majority payments
-  pods pods-application pods-ephemeral pods-ephemeral-node pods-replaced shop-pair methods methods-pods versions)
+  pods pods-application pods-ephemeral pods-ephemeral-node pods-replaced shop-pair methods methods-pods versions entities)
 readonly CUTS=(partition-three-way partition-one-way partition-bridged partition-flapping)
 readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump clock-drift slow-node fsync-fails fsync-slow
   fsync-hangs join-20 clone retry-storm centre)
@@ -80,7 +80,7 @@ read_options() {
         shift
         ;;
       *)
-        is_among "$1" "${PLAIN[@]}" "${MIXED[@]}" soak shop-overload entities upgrade to-tls || usage
+        is_among "$1" "${PLAIN[@]}" "${MIXED[@]}" soak shop-overload upgrade to-tls || usage
         CHOSEN+=("$1")
         ;;
     esac
