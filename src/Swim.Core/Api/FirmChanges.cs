@@ -54,6 +54,9 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
     public bool KnowsWhetherEnded(WorkflowCells run) =>
         agreement.Proposer.FindOpen(run) is { } lead && (lead.TailSerial is null || lead.Tail!.Id != lead.FinalEntryId);
 
+    /// <summary>Returns true if another owner could have taken over the run without this node's knowledge.</summary>
+    public bool MayBeDeposed(WorkflowCells run) => call.Placement.Map.HomeOwners(run.Bucket).Length > 1;
+
     /// <summary>Appends an empty entry unless an entry is already pending. A run keeps its key once any entry is firm.</summary>
     public void ClaimKey(WorkflowCells run)
     {

@@ -25,18 +25,24 @@ internal sealed class SignalCalls(
     private static readonly Refused Discarded = new(
         RefusalReason.FailedPrecondition, "NO_REPLY", "This request was discarded, so the workflow method never handles it.");
 
-    public Reply? Serve(Origin asker, SignalCommand signal)
+    public Reply? Serve(Origin asker, SignalCommand signal) => Serve(asker, signal, isTermConfirmed: false);
+
+    private Reply? Serve(Origin asker, SignalCommand signal, bool isTermConfirmed)
     {
         if (finder.Find(signal) is not { } cells) return finder.WhyUnknown(signal);
         var run = FirmChanges.RunOf(cells);
         if ((OwnerRefusals.WhyNotChange(call, cells) ?? WhyNot(cells.Mailbox!, signal) ?? firm.WhyNot(run)) is { } refusal) return refusal;
-        if (run is not null && !firm.KnowsWhetherEnded(run)) return firm.Confirm(asker, run, () => Serve(asker, signal));
+
+        // A deposed planner whose clock is behind would stamp this signal earlier than one that its successor has acknowledged.
+        if (run is not null && (!firm.KnowsWhetherEnded(run) || (!isTermConfirmed && firm.MayBeDeposed(run)))) return ConfirmAndServe(run);
         return UnlessTooLate(asker, cells.Mailbox!, signal, () =>
         {
             if (run is null || !MayLoseKey(run)) return Store(asker, cells, run, signal);
             firm.ClaimKey(run);
-            return firm.Confirm(asker, run, () => Serve(asker, signal));
+            return ConfirmAndServe(run);
         });
+
+        Reply? ConfirmAndServe(WorkflowCells open) => firm.Confirm(asker, open, () => Serve(asker, signal, isTermConfirmed: true));
     }
 
     // A duplicate that took the key would strand the signals that this run has acknowledged. Replace asks for exactly that.

@@ -41,6 +41,29 @@ public sealed class SignalTests
     }
 
     [Fact]
+    public void A_planner_that_was_cut_off_cannot_put_a_signal_ahead_of_an_acknowledged_one()
+    {
+        var run = new HandRun(nodes: 3);
+        var start = run.Take("method");
+        run.Decide(start, Wait(1, "other"));
+        var (deposed, survivor) = (start.Node, (start.Node % 3) + 1);
+
+        // The planner stamps by its own clock, and hasn't noticed the partition yet.
+        run.Cluster.IsLost = (from, to, _) => from.Value == (ulong)deposed || to.Value == (ulong)deposed;
+        run.Cluster.Begin(deposed, new SignalCommand("default", run.Id, "a", "id-2", "2"u8.ToArray()));
+        run.Cluster.RunFor(100);
+        run.Cluster.Cut(deposed);
+        run.Cluster.IsLost = static (_, _, _) => false;
+        run.Cluster.RunFor(15_000);
+        Assert.IsType<Submitted>(run.Signal("a", "1", survivor));
+        Assert.IsType<Submitted>(run.Signal("a", "2", survivor));
+        run.Cluster.Heal();
+        run.Cluster.RunFor(30_000);
+
+        Assert.Equal([("a", "id-1"), ("a", "id-2")], run.Status.UnreceivedEvents);
+    }
+
+    [Fact]
     public void A_run_that_is_compensating_rejects_signals()
     {
         var run = new HandRun();
