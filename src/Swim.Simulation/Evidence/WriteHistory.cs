@@ -42,9 +42,9 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
     public IEnumerable<TrackedWrite> SubmissionsOf(WorkflowId workflow) =>
         Of(workflow).Where(static write => write.Kind == CellKind.Definition);
 
-    public TrackedWrite? ClaimOf(AttemptId attempt) => Of(attempt.Workflow).FirstOrDefault(write =>
+    public TrackedWrite? ClaimOf(AttemptId attempt) => _byWorkflow.GetValueOrDefault(attempt.Workflow)?.Find(write =>
         write.IsClaim && write.Cell.Timestamp.Value == attempt.Token && write.Cell.Key.Subkey.A == (ulong)attempt.Task
-        && write.Cell.Status.Attempt == attempt.Attempt);
+        && write.Cell.Status.Attempt == attempt.Attempt && (write.WasDurable || WasStoredAsCancelled(write)));
 
     public void OnWriting(int node, Cell cell, Now now)
     {
@@ -83,6 +83,11 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         [var one, var other] => placement.Find(one)?.Meta.IsDraining == true || placement.Find(other)?.Meta.IsDraining == true,
         var owners => owners.Length < 2,
     };
+
+    // If a task is claimed and cancelled in one turn, the log has only the cancellation, which counts the attempt.
+    private bool WasStoredAsCancelled(TrackedWrite claim) => Of(claim.Workflow).Any(write =>
+        write.Node == claim.Node && write.At == claim.At && write.Cell.Key == claim.Cell.Key
+        && write.Cell.Status is { State: TaskState.Cancelled } status && status.Attempt == claim.Cell.Status.Attempt);
 
     // A context forgets writers whose cells were all overwritten, so an informed successor counts too.
     private bool Knows(Bucket bucket, TrackedWrite write) => bucket.Context.Contains(write.Cell.Dot)
