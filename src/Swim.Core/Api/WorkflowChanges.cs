@@ -79,6 +79,9 @@ internal sealed class WorkflowChanges(
             _ when cells.MethodRoot is { HasLostKey: true } => null,
             RollbackCommand or KeepEffectsCommand or RetryCommand { IsDryRun: false } => cells.MethodRoot,
             ForceCancelCommand when cells.Method is not null => cells,
+
+            // This frees the key of a chain, whose newest run may have been retried on the other side of a partition.
+            DeleteCommand when cells is { IsSuccessor: false, NextRun: not null } => cells,
             _ => null,
         };
         var reply = OwnerRefusals.WhyNotChange(call, cells) ?? firm.WhyNot(run, isForced: command is ForceCancelCommand)

@@ -21,6 +21,7 @@ internal sealed class HandRun
             .Definition.ToArray(),
         KernelCluster.Submission("""{"tasks":[{"id":"s","wait_for":{"delay":"1s"}}]}""").Definition.ToArray(),
         KernelCluster.Submission("""{"tasks":[{"id":"s","tool":"a:step","at_most_once":true}]}""").Definition.ToArray(),
+        KernelCluster.Submission(Document).Definition.ToArray(),
     ];
 
     private readonly List<Given> _given = [];
@@ -52,6 +53,8 @@ internal sealed class HandRun
         new(CommandKind.Wait, step) { Name = name, DeadlineMs = deadlineMs };
 
     public static DecisionCommand Return(string json = "null") => new(CommandKind.Return) { Json = Encoding.UTF8.GetBytes(json) };
+
+    public static DecisionCommand Continue() => new(CommandKind.Continue) { Name = "a:method", Json = "{}"u8.ToArray(), Document = 4 };
 
     public void Connect(int node)
     {
