@@ -66,6 +66,13 @@ internal static class PeerSamples
             Terms = new JobTerms { Policy = KeyPolicy.Replace, Call = new CallId(9, 1), ChainStart = new CallId(7, 1) },
             EnqueuedBy = Workflow,
         }),
+        new Forward(1, new SignalCommand("default", Workflow, "ask", "1", "2"u8.ToArray())
+        {
+            Wait = TimeSpan.FromSeconds(3),
+            MaySkipRuns = true,
+        }),
+        new ForwardAnswer(1, new Submitted(Workflow, AckLevel.K, false) { Reply = new RequestReply("3"u8.ToArray(), "", "") }),
+        new ForwardAnswer(1, new Refused(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", "") { Successor = Workflow }),
     ];
 
     private static IEnumerable<PeerMessage> OfMethods()
