@@ -416,7 +416,7 @@ internal sealed class Planner
         else if (!claim.StopSent)
         {
             (claim.StopSent, claim.Cancellation, claim.SentTicks) = (true, why, _call.Now.Ticks);
-            _call.Send(claim.Executor, new StopAttempt(attempt));
+            Claims.SendStop(attempt, claim);
         }
     }
 }

@@ -143,6 +143,14 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         return touched;
     }
 
+    /// <summary>Asks the executor to stop an attempt, unless the executor has restarted since it was given the attempt.</summary>
+    public void SendStop(AttemptId attempt, ClaimWatch claim)
+    {
+        // A restarted executor would answer that the attempt never began, although a worker may still be running it. The attempt stays
+        // open until that worker reconnects or its lease expires.
+        if (call.Placement.EpochOf(claim.Executor) <= claim.ExecutorEpoch) call.Send(claim.Executor, new StopAttempt(attempt));
+    }
+
     /// <summary>Forgets the claims of buckets that are not this node's any more.</summary>
     public void OnPlacement()
     {
@@ -191,7 +199,7 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         claim.SentTicks = call.Now.Ticks;
         claim.Unanswered++;
         if (call.Placement.IsDown(claim.Executor)) return;
-        if (claim.StopSent) call.Send(claim.Executor, new StopAttempt(attempt));
+        if (claim.StopSent) SendStop(attempt, claim);
         else if (claim.Dispatch is null && store.Find(attempt.Workflow) is { Definition.Tasks: var tasks } cells
             && FirmClaims.MustBeFirm(cells, tasks[attempt.Task])) AskWhenFirm(cells, attempt, claim);
         else if ((claim.Dispatch ??= Rebuild(attempt, claim)) is { } dispatch) call.Send(claim.Executor, dispatch);

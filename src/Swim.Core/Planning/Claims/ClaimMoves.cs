@@ -31,6 +31,7 @@ internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter wr
         claims.Watch(attempt, cells.StatusOf(attempt.Task)!);
         if (claim.Executor == executor) claims.OnHeard(attempt, claim);
         TellOfKey(cells, attempt, claim);
+        if (hasMoved && claim.StopSent) claims.SendStop(attempt, claim);
         return held.Progress is { } progress && Show(run, attempt, progress);
     }
 
