@@ -87,7 +87,7 @@ internal sealed class ScheduleCommand(CommandRunner runner)
                 PageSize = 1_000,
             };
             var all = await run.AskAsync(ReadAsync(run.Client, request, limit)).ConfigureAwait(false);
-            run.Print(all, ScheduleText.WriteList);
+            run.Print(all, (writer, list) => ScheduleText.WriteList(writer, list, isOnScreen: run.Terminal.OutScreen is not null));
             if (all.Incomplete)
                 await run.Terminal.Error.WriteLineAsync("swim: incomplete: some nodes could not be reached").ConfigureAwait(false);
             return ExitCode.Ok;

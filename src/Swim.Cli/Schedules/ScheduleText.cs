@@ -23,14 +23,20 @@ internal static class ScheduleText
             error.WriteLine(Printable.Line($"swim: warning: The header '{name}' was removed. To keep it, save again with --header."));
     }
 
-    public static void WriteList(TextWriter writer, ListSchedulesResponse list)
+    /// <summary>Writes the table. Scripts read redirected output by column, so only a terminal also gets the last runs.</summary>
+    public static void WriteList(TextWriter writer, ListSchedulesResponse list, bool isOnScreen)
     {
-        var table = new TextTable("NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", "LAST RUN", "");
+        var table = new TextTable(["NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", .. OnScreen("LAST RUN"), ""]);
         foreach (var one in list.Schedules.OrderBy(static one => one.Name, StringComparer.Ordinal))
-            table.Add(
-                one.Name, one.Cron, one.TimeZone, one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-"), one.WorkflowName,
-                one.LastRunUnixMs == 0 ? "-" : Moment.Text(one.LastRunUnixMs), one.Problem);
+        {
+            var next = one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-");
+            var lastRun = one.LastRunUnixMs == 0 ? "-" : Moment.Text(one.LastRunUnixMs);
+            table.Add([one.Name, one.Cron, one.TimeZone, next, one.WorkflowName, .. OnScreen(lastRun), one.Problem]);
+        }
+
         table.WriteTo(writer);
+
+        string[] OnScreen(string cell) => isOnScreen ? [cell] : [];
     }
 
     private static IEnumerable<string> LinesOf(Schedule one)

@@ -1,3 +1,4 @@
+using Swim.Cli;
 using Swim.Client.Tests.Cli.Dev;
 using Xunit;
 
@@ -55,6 +56,19 @@ public sealed class ScheduleCommandTests : DevNodeTests
 
         Assert.Contains("runs at 09:00 on Monday to Friday", replaced.Out, StringComparison.Ordinal);
         Assert.StartsWith("swim: warning: The header 'tenant' was removed.", replaced.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task List_shows_the_last_run_only_on_a_terminal()
+    {
+        await ScheduleAsync("create", "s", "-", "--cron", "@yearly");
+        var screen = new Screen(static () => new ScreenSize(120, 24), IsPlain: true, IsUnicode: false);
+
+        var redirected = await ScheduleAsync("list");
+        var onTerminal = await CliRun.OnAsync(screen, ["schedule", "list", "-s", Server]);
+
+        Assert.EndsWith("WORKFLOW", redirected.Out.Split(Environment.NewLine)[0], StringComparison.Ordinal);
+        Assert.EndsWith("LAST RUN", onTerminal.Out.Split(Environment.NewLine)[0], StringComparison.Ordinal);
     }
 
     private async Task<CliRun> ScheduleAsync(params string[] args)
