@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Swim.V1;
+using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Web;
 
@@ -34,9 +35,14 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
         var ordered = members.OrderBy(static member => member.Name.Length).ThenBy(static member => member.Name, StringComparer.Ordinal);
         var clock = PageClock.Of(request, visitor.NowMs());
         var visit = new Visit(visitor, address, clock, [.. ordered]) { IsClusterPaused = known.Value?.Paused == true };
-        var paused = visitor.Workers.ListPausedPoolsAsync(new() { Namespace = visit.Namespace, Local = true });
-        visit.PausedPools = (await Answer.OfAsync(paused).ConfigureAwait(false)).Value?.Pools ?? [];
+        await visit.LoadPausedPoolsAsync().ConfigureAwait(false);
         return visit;
+    }
+
+    public async Task LoadPausedPoolsAsync()
+    {
+        var paused = visitor.Workers.ListPausedPoolsAsync(new() { Namespace = Namespace, Local = true });
+        PausedPools = (await Answer.OfAsync(paused).ConfigureAwait(false)).Value?.Pools ?? [];
     }
 
     public static string Short(string id) => id[..Math.Min(id.Length, ShortIdLength)];

@@ -15,7 +15,7 @@ internal static class Deeds
 
     private static readonly ParallelOptions AtOnce = new() { MaxDegreeOfParallelism = 16 };
 
-    /// <summary>Gives where to go next, or else the page that tells what has failed.</summary>
+    /// <summary>Gives where to go next, or else the page that shows the failures and warnings.</summary>
     public static async Task<(PageAddress? Next, Page? Page)> RunAsync(Visit visit, PostedForm form)
     {
         var targets = form.Targets;
@@ -25,22 +25,41 @@ internal static class Deeds
                 StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The form needs an action and 1 to {Questions.TargetsMax} targets.");
         }
 
-        var problems = new Problem?[targets.Count];
+        var outcomes = new Outcome[targets.Count];
         var positions = Enumerable.Range(0, targets.Count);
         var groups = action == PageAction.Retry ? BulkOrder.RetryGroups(positions, at => targets[at].Id) : positions.Chunk(1);
         await Parallel.ForEachAsync(groups, AtOnce, async (group, _) =>
         {
-            foreach (var at in group) problems[at] = await TryAsync(action, visit, targets[at], form).ConfigureAwait(false);
+            foreach (var at in group) outcomes[at] = await TryAsync(action, visit, targets[at], form).ConfigureAwait(false);
         }).ConfigureAwait(false);
+        if (outcomes.All(static outcome => outcome is { Problem: null, Warnings: [] }))
+            return (After(visit.Address.Plain, action, targets.Count), null);
+        var dialog = action.TakesRate && outcomes is [{ Problem: { Status: StatusCodes.Status400BadRequest } invalid }]
+            ? AskAgain(visit, action, form, invalid)
+            : Report(action, targets, outcomes);
+        if (action.IsForPool) await visit.LoadPausedPoolsAsync().ConfigureAwait(false);
+        return (null, new Page(await Screen.LoadAsync(visit).ConfigureAwait(false), visit) { Dialog = dialog });
+    }
+
+    private static Dialog AskAgain(Visit visit, PageAction action, PostedForm form, Problem problem) =>
+        Questions.ForPool(visit, action, form.Targets[0].Id) with
+        {
+            Notes = [problem.Error.Message],
+            TypedRate = form["rate"],
+            Status = problem.Status,
+        };
+
+    private static Dialog Report(PageAction action, IReadOnlyList<Target> targets, Outcome[] outcomes)
+    {
+        var problems = outcomes.Select(static outcome => outcome.Problem);
         var failed = targets.Zip(problems).Where(static one => one.Second is not null).OrderBy(one => IsSkipped(one.Second!)).ToList();
-        if (failed.Count == 0) return (After(visit.Address.Plain, action, targets.Count), null);
-        var dialog = new Dialog(action, [.. failed.Select(static one => new DialogLine(one.First, "", null, one.Second!.Error.Message))])
+        return new Dialog(action, [.. failed.Select(static one => new DialogLine(one.First, "", null, one.Second!.Error.Message))])
         {
             Done = targets.Count - failed.Count,
             Skipped = failed.Count(one => IsSkipped(one.Second!)),
+            Notes = [.. outcomes.SelectMany(static outcome => outcome.Warnings).Distinct()],
             Status = failed.Count == targets.Count ? failed[0].Second!.Status : null,
         };
-        return (null, new Page(await Screen.LoadAsync(visit).ConfigureAwait(false), visit) { Dialog = dialog });
 
         bool IsSkipped(Problem problem) =>
             problem.Error.Code == SwimErrorCodes.Outdated || (problem.Error.Code == "NOT_WAITING" && targets.Count > 1);
@@ -50,12 +69,13 @@ internal static class Deeds
         (action == PageAction.Delete && address["run"].Length > 0 ? address.Home : address)
         .With("done", action.Name).With("count", count.ToString(CultureInfo.InvariantCulture));
 
-    private static async Task<Problem?> TryAsync(PageAction action, Visit visit, Target target, PostedForm form, int waits = 0)
+    private static async Task<Outcome> TryAsync(PageAction action, Visit visit, Target target, PostedForm form, int waits = 0)
     {
         try
         {
-            await action.CallAsync(visit, target, form).ConfigureAwait(false);
-            return null;
+            var call = action.CallAsync(visit, target, form);
+            await call.ConfigureAwait(false);
+            return new Outcome(null, call is Task<V1.PoolChangeResponse> change ? (await change.ConfigureAwait(false)).Warnings : []);
         }
         catch (RpcException failure) when (waits < RateLimitWaitsMax && ApiErrors.CodeOf(failure) == "RATE_LIMITED")
         {
@@ -65,7 +85,9 @@ internal static class Deeds
         }
         catch (RpcException failure)
         {
-            return Problem.Of(failure);
+            return new Outcome(Problem.Of(failure), []);
         }
     }
+
+    private sealed record Outcome(Problem? Problem, IReadOnlyList<string> Warnings);
 }

@@ -28,6 +28,9 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     /// <summary>The input of the run, for whoever approves or rejects it. It is empty in all other dialogs.</summary>
     public string InputJson { get; init; } = "";
 
+    /// <summary>The rate limit that the user typed, if the dialog is shown again because the request was invalid.</summary>
+    public string? TypedRate { get; init; }
+
     /// <summary>Of the whole page, where it differs from that of the screen.</summary>
     public int? Status { get; init; }
 

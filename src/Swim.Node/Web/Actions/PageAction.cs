@@ -118,7 +118,14 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         "resume-pool", "Resume", nameof(WorkersService.ResumePool), "Waiting jobs start. A rate limit applies until you remove it.",
         static (visit, target, form) => visit.Visitor.Workers
             .ResumePoolAsync(new() { Namespace = visit.Namespace, Name = target.Id, Rate = form["rate"] }).ResponseAsync)
-    { IsForPool = true };
+    { IsForPool = true, TakesRate = true };
+
+    public static readonly PageAction ChangeRate = ResumePool with
+    {
+        Name = "change-rate",
+        Label = "Change rate limit",
+        Effect = "The new rate limit replaces the current one, and applies until you remove it.",
+    };
 
     public static readonly PageAction RemoveMember = new(
         "remove-member", "Remove", nameof(ClusterService.RemoveMember),
@@ -148,11 +155,13 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     public bool TakesReason { get; private init; }
 
+    public bool TakesRate { get; private init; }
+
     /// <summary>True where it ends or destroys something.</summary>
     public bool IsDrastic { get; private init; }
 
     public static PageAction? Find(string name) =>
-        ForRuns.Concat([Waive, Discard, PauseSchedule, ResumeSchedule, Trigger, PausePool, ResumePool, RemoveMember])
+        ForRuns.Concat([Waive, Discard, PauseSchedule, ResumeSchedule, Trigger, PausePool, ResumePool, ChangeRate, RemoveMember])
             .FirstOrDefault(action => action.Name == name);
 
     public static RetryWorkflowRequest RetryOf(Visit visit, Target target, PostedForm? form) => new()

@@ -29,7 +29,7 @@ internal static class Questions
             return new(action, []) { Notes = ["You don't have permission to do this."], Status = StatusCodes.Status403Forbidden };
         var on = visit.Address["on"];
         if (action == PageAction.RemoveMember) return ForMember(visit, on);
-        if (action.IsForPool) return new Dialog(action, [new DialogLine(new Target(on), on, null, $"in namespace {visit.Namespace}")]);
+        if (action.IsForPool) return ForPool(visit, action, on);
         var asking = (screen, action.IsForSchedule) switch
         {
             (SchedulesScreen, true) => ForScheduleAsync(visit, action, on),
@@ -41,6 +41,9 @@ internal static class Questions
         var answer = await Answer.OfAsync(asking).ConfigureAwait(false);
         return answer.Value ?? new Dialog(action, []) { Notes = [answer.Why] };
     }
+
+    public static Dialog ForPool(Visit visit, PageAction action, string name) =>
+        new(action, [new DialogLine(new Target(name), name, null, $"in namespace {visit.Namespace}")]);
 
     private static Dialog ForMember(Visit visit, string id) => new(PageAction.RemoveMember, [
         .. visit.Members.Where(member => member.NodeId == id && member.State == MemberState.Dead)
