@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
 namespace Swim.Client;
@@ -36,9 +37,9 @@ public readonly record struct ServerAddress(string Host, int Port)
     /// </param>
     /// <param name="address">When this method returns <see langword="true"/>, contains the parsed address.</param>
     /// <returns><see langword="true"/> if <paramref name="text"/> is a valid address; otherwise, <see langword="false"/>.</returns>
-    public static bool TryParse(string text, out ServerAddress address)
+    public static bool TryParse([AllowNull] string text, out ServerAddress address)
     {
-        text = text.Trim();
+        text = text?.Trim() ?? "";
         if (text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)) text = text[Scheme.Length..].TrimEnd('/');
         var colon = text.LastIndexOf(':');
         var hasPort = colon > text.LastIndexOf(']');
@@ -74,8 +75,9 @@ public readonly record struct ServerAddress(string Host, int Port)
     /// <returns>
     /// <see langword="true"/> if the list has at least one address and all are valid; otherwise, <see langword="false"/>.
     /// </returns>
-    public static bool TryParseList(string text, out IReadOnlyList<ServerAddress> addresses, out string faulty)
+    public static bool TryParseList([AllowNull] string text, out IReadOnlyList<ServerAddress> addresses, out string faulty)
     {
+        text ??= "";
         var list = new List<ServerAddress>();
         addresses = list;
         faulty = text;

@@ -38,6 +38,15 @@ public sealed class ServerAddressTests
     public void Anything_else_is_refused(string text) => Assert.False(ServerAddress.TryParse(text, out _));
 
     [Fact]
+    public void Null_is_not_an_address()
+    {
+        Assert.False(ServerAddress.TryParse(null, out _));
+        Assert.False(ServerAddress.TryParseList(null, out _, out var faulty));
+        Assert.Equal("", faulty);
+        Assert.False(Node.Configuration.HostPort.TryParse(null, 1, out _));
+    }
+
+    [Fact]
     public void A_list_names_its_first_faulty_address()
     {
         Assert.True(ServerAddress.TryParseList("a, b:1,", out var addresses, out _));

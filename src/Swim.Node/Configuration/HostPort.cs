@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 
@@ -18,8 +19,9 @@ public readonly record struct HostPort(string Host, int Port)
     /// <param name="defaultPort">The port to use if the string doesn't specify one.</param>
     /// <param name="address">When this method succeeds, contains the parsed address.</param>
     /// <returns><see langword="true"/> if the string is valid; otherwise, <see langword="false"/>.</returns>
-    public static bool TryParse(string text, int defaultPort, out HostPort address)
+    public static bool TryParse([AllowNull] string text, int defaultPort, out HostPort address)
     {
+        text ??= "";
         if (text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)) text = text[Scheme.Length..].TrimEnd('/');
         address = new HostPort(text, defaultPort);
         if (IPAddress.TryParse(text, out var bare) && bare.ToString().Contains(':', StringComparison.Ordinal) && text[0] != '[') return true;
