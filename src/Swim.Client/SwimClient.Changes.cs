@@ -6,7 +6,7 @@ namespace Swim.Client;
 /// <content>Contains the methods that manage and inspect existing workflows.</content>
 public sealed partial class SwimClient
 {
-    internal SignalSender Signals => field ??= new(_caller, _options, Surroundings.NewKey);
+    internal SignalSender Signals => field ??= new(_caller, _options, Surroundings.NewKey, EnqueueWarnings);
 
     /// <summary>Sends a signal to a workflow. The signal is kept until the workflow waits for it.</summary>
     /// <remarks>

@@ -24,6 +24,7 @@ public sealed partial class SwimClient
         Submission.CheckKeyOfCancel(key);
         Surroundings.Hooks.OnCancelled(key);
         EnqueueWarnings.CheckTransaction("a cancellation");
+        EnqueueWarnings.CheckKey("job key", "a cancellation", key);
         var request = new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Draw(Surroundings), CallIsNew = true };
         return [.. (await SendCancelAsync(request, cancel).ConfigureAwait(false)).WorkflowIds];
     }

@@ -163,6 +163,7 @@ public sealed partial class SwimClient : IDisposable
     {
         var request = submission.Request;
         EnqueueWarnings.CheckTransaction(submission.Name ?? "a document");
+        EnqueueWarnings.CheckKeys(submission);
         using var span = new SubmissionSpan(submission.Name, submission.Trace);
         try
         {

@@ -88,6 +88,7 @@ public sealed class SwimBatch
     public async Task<IReadOnlyList<BatchResult>> SubmitAsync(CancellationToken cancel = default)
     {
         if (_entries.Count > 0) _client.EnqueueWarnings.CheckTransaction(_entries[0].Name ?? "a document");
+        foreach (var entry in _entries) _client.EnqueueWarnings.CheckKeys(entry);
         var results = new BatchResult[_entries.Count];
         foreach (var (at, result) in _skipped) results[at] = result;
         var open = Enumerable.Range(0, results.Length).Where(at => results[at] is null).ToList();

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Collections.Concurrent;
+using System.Text;
 using System.Transactions;
 using Microsoft.Extensions.Logging;
 
@@ -39,6 +41,31 @@ internal sealed partial class EnqueueWarnings(ILogger log)
         if (HasAmbientTransaction() && IsFirst(nameof(CheckTransaction), name)) LogTransactionIgnored(log, name);
     }
 
+    /// <summary>Warns if the job key or the concurrency key can't be stored unchanged.</summary>
+    public void CheckKeys(Submission submission)
+    {
+        var name = submission.Name ?? "a document";
+        CheckKey("job key", name, submission.Request.IdempotencyKey);
+        CheckKey("concurrency key", name, submission.Request.Job?.ConcurrencyKey);
+    }
+
+    /// <summary>Warns if a key can't be stored unchanged. Rejecting or escaping it would break the keys of stored jobs.</summary>
+    public void CheckKey(string kind, string name, string? key)
+    {
+        if (HasUnpairedSurrogate(key) && IsFirst(kind, name)) LogUnpairedSurrogate(log, kind, name);
+    }
+
+    private static bool HasUnpairedSurrogate(ReadOnlySpan<char> text)
+    {
+        while (text.IndexOfAnyInRange('\uD800', '\uDFFF') is >= 0 and var at)
+        {
+            if (Rune.DecodeFromUtf16(text[at..], out _, out var length) != OperationStatus.Done) return true;
+            text = text[(at + length)..];
+        }
+
+        return false;
+    }
+
     private static bool HasAmbientTransaction()
     {
         try
@@ -51,6 +78,11 @@ internal sealed partial class EnqueueWarnings(ILogger log)
             return true;
         }
     }
+
+    [LoggerMessage(2068, LogLevel.Warning,
+        "The {Kind} of {Name} contains half of a surrogate pair, which is stored as U+FFFD. Values that differ only in such characters "
+        + "count as duplicates. Don't cut a string in the middle of a character, and encode binary data as Base64")]
+    private static partial void LogUnpairedSurrogate(ILogger log, string kind, string name);
 
     [LoggerMessage(2090, LogLevel.Warning,
         "The scope that enqueued {Name} is unknown, so OnEnqueue read {Service} from {Source}. The tenant or user may be wrong. "

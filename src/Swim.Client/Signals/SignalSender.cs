@@ -1,10 +1,11 @@
 using Grpc.Core;
+using Swim.Client.Enqueueing;
 using Swim.V1;
 
 namespace Swim.Client.Signals;
 
 /// <summary>Gives signals and requests their event IDs, and sends each as a <see cref="SignalCall"/>.</summary>
-internal sealed class SignalSender(Caller caller, SwimClientOptions options, Func<string> newEventId)
+internal sealed class SignalSender(Caller caller, SwimClientOptions options, Func<string> newEventId, EnqueueWarnings warnings)
 {
     /// <inheritdoc cref="SignalCall.SendAsync"/>
     public Task<SignalWorkflowResponse> SendAsync(SignalWorkflowRequest request, CancellationToken cancel) =>
@@ -16,6 +17,7 @@ internal sealed class SignalSender(Caller caller, SwimClientOptions options, Fun
 
     private async Task<SignalWorkflowResponse> CallAsync(SignalWorkflowRequest request, bool waitsForReply, CancellationToken cancel)
     {
+        warnings.CheckKey("event ID", "a signal", request.EventId);
         var message = new SignalWorkflowRequest(request) { CallerFollows = true };
         if (message.EventId.Length == 0) (message.EventId, message.EventIdIsNew) = (newEventId(), true);
         var call = new SignalCall(caller, options, message);

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Swim.Client;
+using Swim.Client.Enqueueing;
 using Swim.Client.Flows;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers.Lookup;
@@ -32,6 +33,7 @@ internal sealed record OutboxWriter
     private readonly ConcurrentDictionary<string, bool> _told = new();
     private readonly RelayDirectory? _relays;
     private readonly ClientJson _json;
+    private readonly EnqueueWarnings _warnings;
     private readonly List<OutboxSetup> _setups;
 
     public OutboxWriter(IServiceProvider? services, RelayDirectory? relays)
@@ -41,6 +43,7 @@ internal sealed record OutboxWriter
         Log = loggers.CreateLogger("Swim.Outbox");
         Surroundings = services is null ? Surroundings.None : Surroundings.Of(services);
         _json = new ClientJson(chosen, loggers.CreateLogger<SwimClient>()) { OfOwnHandlers = Surroundings.HandlerJson };
+        _warnings = new EnqueueWarnings(loggers.CreateLogger<SwimClient>());
         _relays = relays;
         _setups = [.. services?.GetServices<OutboxSetup>() ?? []];
     }
@@ -157,6 +160,7 @@ internal sealed record OutboxWriter
 
     private SwimOutboxRow RowOf(DbContext db, Guid id, Submission submission)
     {
+        _warnings.CheckKeys(submission);
         var (request, trace) = (submission.Request, TraceHeaders.Current);
         var hasOwnKey = request.IdempotencyKey.Length > 0;
         if (!hasOwnKey) request.IdempotencyKey = CancelRows.DrawnKeyOf(id);
