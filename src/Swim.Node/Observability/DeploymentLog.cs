@@ -54,4 +54,14 @@ internal sealed partial class DeploymentLog(ILogger logger)
 
     [LoggerMessage(1182, LogLevel.Warning, "--keys is ignored, because the keys file {Path} takes precedence. Remove one of them")]
     public partial void KeysIgnored(string path);
+
+    [LoggerMessage(1183, LogLevel.Warning,
+        "With both --ephemeral and --no-ports, this node has no other member to transfer its data to, so all jobs are lost at every "
+        + "restart. Remove --ephemeral, and put --data on a persistent volume")]
+    public partial void EphemeralWithoutPorts();
+
+    [LoggerMessage(1184, LogLevel.Warning,
+        "--memory-mib ({MemoryMib}) has no effect, because the .NET runtime can use only {AvailableMib} MiB. Lower the setting, or raise "
+        + "the memory limit of the container or heap")]
+    public partial void MemoryUnavailable(int memoryMib, long availableMib);
 }

@@ -35,7 +35,14 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
         var kind = FileSystems.KindOf(_path);
         if (FileSystems.IsTransient(kind) && !options.Ephemeral) log.WillNotLast(_path, kind);
         if (FileSystems.IsShared(kind)) log.MayBeShared(_path, kind);
+    }
+
+    public void WarnOfSettings()
+    {
         if (options is { Keys: not null, KeysFile: { } file }) log.KeysIgnored(file);
+        if (options is { Ephemeral: true, NoPorts: true }) log.EphemeralWithoutPorts();
+        var availableMib = options.Memory.Bytes >> 20;
+        if (options.MemoryMib is { } mib && mib > availableMib) log.MemoryUnavailable(mib, availableMib);
     }
 
     /// <summary>Runs until the node stops. Each sync notices a loss at once, but an idle node makes none.</summary>

@@ -322,6 +322,7 @@ public sealed class NodeHost : IAsyncDisposable
         if (!HostPlatform.Current.IsForProduction) _log.ForDevelopment(HostPlatform.Current.Name);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
         _deployment.TellOfFileSystem();
+        _deployment.WarnOfSettings();
         _watching = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
         if (_membership.Discovery is { } discovery)
             _discovering = Faults.TryAsync("Discovery", () => discovery.RunAsync(

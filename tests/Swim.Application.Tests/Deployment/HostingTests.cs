@@ -16,6 +16,7 @@ namespace Swim.Application.Tests.Deployment;
 public sealed class HostingTests
 {
     private const int NodeSettingIgnored = 1180, NoTimeToLeave = 1181, KeysIgnored = 1182, WorkerSettingIgnored = 2135, DrainTooLong = 2136;
+    private const int EphemeralWithoutPorts = 1183, MemoryUnavailable = 1184;
 
     private readonly string _key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
@@ -140,6 +141,21 @@ public sealed class HostingTests
         Assert.Contains("Swim:Node:DrainTimeout", Assert.Single(app.Lines(NodeSettingIgnored)));
         Assert.Single(app.Lines(KeysIgnored));
         Assert.Single(app.Lines(NoTimeToLeave));
+    }
+
+    [Theory]
+    [InlineData(EphemeralWithoutPorts, 1, "SWIM_NO_PORTS=true SWIM_EPHEMERAL=true", "Swim:Node:NoPorts")]
+    [InlineData(EphemeralWithoutPorts, 0, "SWIM_NO_PORTS=true", "")]
+    [InlineData(MemoryUnavailable, 1, "SWIM_MEMORY_MIB=2000000000", "Swim:Node:MemoryMib (2000000000)")]
+    [InlineData(MemoryUnavailable, 0, "SWIM_MEMORY_MIB=64", "")]
+    public async Task Only_settings_that_cannot_work_get_a_warning(int warning, int count, string settings, string text)
+    {
+        await using var all = new Instances();
+
+        var app = await all.StartAsync("a", settings.Split(' '));
+
+        Assert.Equal(count, app.Lines(warning).Count);
+        Assert.All(app.Lines(warning), line => Assert.Contains(text, line));
     }
 
     [Fact]
