@@ -12,7 +12,7 @@ namespace Swim.Hangfire.Migration;
 /// </summary>
 internal sealed class RecurringImport(SwimStorage storage)
 {
-    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(100), IgnorableAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(100);
 
     public void Run(ImportReport report, Func<bool> mayContinue)
     {
@@ -34,7 +34,7 @@ internal sealed class RecurringImport(SwimStorage storage)
     }
 
     private static DateTime? OverdueTimeOf(RecurringEntry entry) => entry.NextExecution is { } next && next <= DateTime.UtcNow
-        && (entry.Payload.Misfire != MisfireHandlingMode.Ignorable || DateTime.UtcNow - next < IgnorableAfter) ? next : null;
+        && (entry.Payload.Misfire != MisfireHandlingMode.Ignorable || !Occurrence.IsMisfire(next, DateTime.UtcNow)) ? next : null;
 
     private void Move(IStorageConnection old, string id, Dictionary<string, string> hash, ImportReport report)
     {

@@ -18,6 +18,9 @@ internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause C
     // Without this margin, a worker that is always one occurrence behind would skip them all.
     private static readonly TimeSpan SupersededAfter = TimeSpan.FromSeconds(5);
 
+    /// <summary>Tells whether an occurrence is so late that <see cref="MisfireHandlingMode.Ignorable"/> skips it.</summary>
+    public static bool IsMisfire(DateTime due, DateTime now) => now - due > IgnorableAfter;
+
     public static string RequestIdOf(string jobId) => CreatedPrefix + jobId;
 
     /// <summary>Returns the scheduled occurrence at that time. The import derives the same job ID for an overdue occurrence.</summary>
@@ -48,7 +51,7 @@ internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause C
         var isSuperseded = current.LastJobId is { } latest && latest != JobId && current.LastExecution > Time;
         return current.Payload.Misfire switch
         {
-            MisfireHandlingMode.Ignorable => now - Time > IgnorableAfter || (isSuperseded && now - Time > SupersededAfter),
+            MisfireHandlingMode.Ignorable => IsMisfire(Time, now) || (isSuperseded && now - Time > SupersededAfter),
             MisfireHandlingMode.Relaxed => isSuperseded && now - Time > SupersededAfter,
             _ => false,
         };

@@ -3,6 +3,7 @@ using Hangfire.PostgreSql;
 using Hangfire.PostgreSql.Factories;
 using Hangfire.Redis.StackExchange;
 using Hangfire.Storage.SQLite;
+using Swim.Application.Tests.Outbox;
 using Xunit.Sdk;
 
 namespace Swim.Hangfire.Tests.Migration;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Swim.Application.Tests.Outbox;
 using Swim.EntityFrameworkCore;
 using Swim.Node;
 

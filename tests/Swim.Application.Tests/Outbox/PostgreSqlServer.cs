@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Npgsql;
 
-namespace Swim.Hangfire.Tests.Support;
+namespace Swim.Application.Tests.Outbox;
 
 /// <summary>A server in a temporary folder that listens only on a socket there. It starts on first use.</summary>
 public sealed class PostgreSqlServer : IDisposable
@@ -56,10 +56,4 @@ public sealed class PostgreSqlServer : IDisposable
         Run("pg_ctl", "start", "-D", Data, "-w", "-t", "170", "-l", $"{Data}/log", "-o", settings);
         return $"Host={Data};Username=test;Timeout=90;Command Timeout=90";
     }
-}
-
-/// <summary>A test that is skipped where PostgreSQL isn't installed.</summary>
-public sealed class PostgreSqlFactAttribute : FactAttribute
-{
-    public override string? Skip => PostgreSqlServer.Programs is null ? PostgreSqlServer.Missing : null;
 }
