@@ -59,12 +59,12 @@ internal static class WorkflowFollowing
         Workflow last = new();
         await foreach (var workflow in news.ConfigureAwait(false))
         {
+            await AddChainAsync(run, workflow, cancel).ConfigureAwait(false);
             run.Print(workflow, (writer, shown) => WriteChanges(writer, last, shown));
             last = workflow;
         }
 
         if (run.IsJson) return last;
-        await AddChainAsync(run, last, cancel).ConfigureAwait(false);
         await WorkflowOutcome.ShowAsync(run, last, isWide: false, cancel).ConfigureAwait(false);
         return last;
     }

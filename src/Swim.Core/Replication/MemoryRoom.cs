@@ -210,6 +210,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     private string Words((NodeId Node, MemoryReport Report) full) =>
         $"Workflows take {MemoryShares.Text(full.Report.HeldBytes)} of the {MemoryShares.Text(full.Report.Bytes)} of memory of "
         + $"{call.Placement.NameOf(full.Node)}. Ended ones stay for the retention of "
-        + $"{DurationText.Of(call.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or give the node "
-        + "more memory.";
+        + $"{DurationText.Of(call.Settings.Forgetting.Retention)}, and open ones until they finish. If there is a backlog, add workers or "
+        + "resume paused pools. Otherwise, delete finished workflows ('swim bulk delete') or lower --retention. "
+        + "In either case, you can give the node more memory.";
 }

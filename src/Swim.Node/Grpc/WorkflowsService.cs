@@ -268,7 +268,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     public override async Task<SignalWorkflowResponse> SignalWorkflow(SignalWorkflowRequest request, ServerCallContext context)
     {
         Check("event_id", request.EventId);
-        if (!WaitTerms.IsName(request.Name)) throw ApiErrors.Invalid($"name must have {WaitTerms.NameRule}: give the event of 'wait_for'.");
+        if (!WaitTerms.IsName(request.Name)) throw ApiErrors.Invalid($"The signal name must have {WaitTerms.NameRule}.");
         CheckWait(request.WaitMs);
         var eventId = request.EventId.Length > 0 ? request.EventId : node.NewGuid().ToString("N");
         var (@namespace, id) = (NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));

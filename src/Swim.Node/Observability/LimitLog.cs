@@ -23,8 +23,9 @@ internal sealed partial class LimitLog(ILogger logger)
     [LoggerMessage(1044, LogLevel.Warning, "The file 'incidents' cannot be written: {Reason}")]
     public partial void IncidentsNotSaved(string reason);
 
-    [LoggerMessage(1045, LogLevel.Error, "Workflows take {HeldMib} of {Mib} MiB of memory: new ones are refused. Delete ended ones, "
-        + "lower the retention, or give the node more memory")]
+    [LoggerMessage(1045, LogLevel.Error, "Workflows take {HeldMib} of {Mib} MiB of memory: new ones are rejected. If there is a "
+        + "backlog, add workers or resume paused pools. Otherwise, delete finished workflows or lower the retention. "
+        + "In either case, you can give the node more memory")]
     public partial void MemoryFull(long heldMib, long mib);
 
     [LoggerMessage(1046, LogLevel.Information, "Workflows take {HeldMib} of {Mib} MiB of memory: new ones are accepted again")]

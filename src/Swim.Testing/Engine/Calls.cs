@@ -129,7 +129,7 @@ internal sealed class Calls
     {
         _asked.Remove(call);
 
-        // The client would retry a request in real time, but the virtual clock stands still while a handler does so.
+        // The client would retry a request in real time, but the virtual clock doesn't advance while a handler does so.
         if (call is { IsPoll: true, IsRead: false } && reply is Refused { Reason: RefusalReason.Unavailable } && _machines.IsRecovering)
             return;
         if (!call.IsPoll || HasNews(call.Command, reply)) Answer(call, reply);

@@ -70,6 +70,9 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
     public static Blockage InvalidCall(Exception fault, SourceLine at) =>
         new(Invalid, $"The call at {at} cannot be made. {Quote(fault)} {Deploy}", fault);
 
+    public static Blockage InvalidSuccessor(Exception fault, SourceLine at) =>
+        new(Invalid, $"ContinueAs at {at} cannot start the next run. {Quote(fault)} {Deploy}", fault);
+
     public static Blockage SecondWait(Step first, SourceLine at) => new(
         Invalid,
         $"The wait for '{first.Name}' at {at} began while the one at {first.Source} is open. Cancel the first wait with a token, "

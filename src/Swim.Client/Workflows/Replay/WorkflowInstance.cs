@@ -296,7 +296,7 @@ internal sealed class WorkflowInstance
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            Scheduler.Block(Blockage.InvalidCall(fault, _successor!.Source));
+            Scheduler.Block(Blockage.InvalidSuccessor(fault, _successor!.Source));
         }
     }
 

@@ -250,6 +250,21 @@ public sealed class ContinueTests
     }
 
     [Fact]
+    public async Task The_error_for_an_oversized_argument_names_ContinueAs()
+    {
+        await using var cluster = StartCluster();
+        var oversized = new string('x', 3 << 20);
+
+        var blocked = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.RunAsync(wf =>
+        {
+            wf.ContinueAs((Scripted scripted) => scripted.RunAsync(oversized));
+            return Task.CompletedTask;
+        }));
+
+        Assert.Matches(@"ContinueAs at ContinueTests\.cs:\d+ .* more than 2 MiB", blocked.Message);
+    }
+
+    [Fact]
     public async Task A_child_workflow_cannot_continue()
     {
         await using var cluster = StartCluster();

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Swim.Client.Workflows.Journals;
 using Xunit;
 using Kind = Swim.V1.DecisionCommand.Types.Kind;
@@ -21,6 +22,39 @@ public sealed class ChainCommandTests(TallyNode node)
 
         Assert.Contains($"continued as run 2: swim {suggested} {runs[1]}\nnewest run: swim {suggested} {runs[2]}\n", text);
         Assert.DoesNotContain("of a chain", text);
+    }
+
+    [Fact]
+    public async Task Watch_prints_the_same_chain_as_get_in_JSON()
+    {
+        var runs = await node.StartChainAsync(4);
+
+        var watched = JsonNode.Parse((await node.PrintAsync("watch", runs[1], "-o", "json")).TrimEnd().Split('\n')[^1])!["chain"];
+
+        var read = JsonNode.Parse(await node.PrintAsync("get", runs[1], "-o", "json"))!["chain"]!;
+        Assert.Contains(runs[3], read.ToJsonString());
+        Assert.Equal(read.ToJsonString(), watched?.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Get_shows_cancelled_waits_as_cancelled()
+    {
+        var runs = await node.StartChainAsync(2);
+
+        var text = await node.PrintAsync("get", runs[0]);
+
+        Assert.Matches(@"\n1 +CANCELLED .* event 'add'\n", text);
+        Assert.DoesNotContain("waits for", text);
+    }
+
+    [Fact]
+    public async Task An_empty_signal_name_is_rejected_in_terms_of_signals()
+    {
+        var runs = await node.StartChainAsync(1);
+
+        var error = await Assert.ThrowsAsync<Client.SwimException>(() => node.Client.SignalAsync(new() { WorkflowId = runs[0] }));
+
+        Assert.EndsWith("The signal name must have 1 to 256 characters in one line.", error.Message);
     }
 
     [Fact]
