@@ -7,12 +7,6 @@ namespace Swim.Core.Workflows;
 /// <param name="Capabilities">What the node or worker must have besides: words in ordinal order, separated by spaces.</param>
 public sealed record TaskNeed(string Tool, string Capabilities = "")
 {
-    /// <summary>By tool, then capabilities.</summary>
-    internal static readonly Comparer<TaskNeed> Order = Comparer<TaskNeed>.Create(static (one, other) =>
-        string.CompareOrdinal(one.Tool, other.Tool) is not 0 and var order
-            ? order
-            : (string.CompareOrdinal(one.Capabilities, other.Capabilities), one.Level).CompareTo((0, other.Level)));
-
     /// <summary>True where a worker runs it; false for the tools of the nodes themselves.</summary>
     public bool IsForWorker { get; } = WorkerTool.Is(Tool);
 

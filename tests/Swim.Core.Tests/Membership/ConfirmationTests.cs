@@ -110,8 +110,8 @@ public sealed class ConfirmationTests
         var view = Read(rumour);
         Assert.Equal((Suspect.Id, Suspect.Standing), (view.Id, view.Standing));
         Assert.Equal([Samples.Id(4), new NodeId(ulong.MaxValue)], view.Reporters.ToArray());
-        Assert.Equal(RecordCodec.Encode(Suspect), RecordCodec.Encode(Suspect, []));
-        Assert.True(Read(RecordCodec.Encode(Suspect)).Reporters.IsEmpty);
+        Assert.Equal(Suspect.Bytes, RecordCodec.Encode(Suspect, []));
+        Assert.True(Read(Suspect.Bytes).Reporters.IsEmpty);
     }
 
     [Theory]

@@ -40,7 +40,7 @@ public sealed class DeadProbeTests
 
     private SetTimer? Bury(int number, long ticks)
     {
-        var dead = RecordCodec.Encode(Samples.Alive(number) with { State = MemberState.Dead });
+        var dead = (Samples.Alive(number) with { State = MemberState.Dead }).Bytes;
         var outbox = new Outbox();
         _core.OnDatagram(new Now(ticks, 0), new SwimCodec(7).Encode(new SwimMessage(SwimMessageKind.Gossip, Samples.Id(9), 0, NodeId.None, 0), [dead]), outbox);
         return DeadProbeIn(outbox);

@@ -21,7 +21,7 @@ public sealed class DisseminationTests
     [Fact]
     public void Where_not_all_fits_the_least_often_sent_goes_first_and_of_those_the_newest()
     {
-        var (one, two) = (RecordCodec.Encode(Samples.Alive(1)), RecordCodec.Encode(Samples.Alive(2)));
+        var (one, two) = (Samples.Alive(1).Bytes, Samples.Alive(2).Bytes);
         _news.Offer(Samples.Alive(1));
         _news.Offer(Samples.Alive(2));
         foreach (var expected in new[] { two, one, two, one }) Assert.Equal(expected, Assert.Single(Take(8, two.Length)));
@@ -44,7 +44,7 @@ public sealed class DisseminationTests
     {
         for (var number = 1; number <= 12; number++) _news.Offer(Samples.Alive(number));
         var told = Enumerable.Range(0, 3).SelectMany(_ => Take(8, 10_000)).ToList();
-        Assert.Equal(Enumerable.Range(1, 12).Reverse().Select(static number => RecordCodec.Encode(Samples.Alive(number))), told);
+        Assert.Equal(Enumerable.Range(1, 12).Reverse().Select(static number => Samples.Alive(number).Bytes), told);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class DisseminationTests
         for (var i = 0; i < 7; i++) Take(8, 1000);
         var newer = Samples.Alive(1) with { Incarnation = 1 };
         _news.Offer(newer);
-        for (var i = 0; i < 8; i++) Assert.Equal(RecordCodec.Encode(newer), Assert.Single(Take(8, 1000)));
+        for (var i = 0; i < 8; i++) Assert.Equal(newer.Bytes, Assert.Single(Take(8, 1000)));
         Assert.Equal(0, _news.Count);
     }
 
@@ -65,7 +65,7 @@ public sealed class DisseminationTests
         _news.Offer(refuted);
         Take(8, 1000);
         _news.Offer(suspect, isShort: true);
-        Assert.Equal(RecordCodec.Encode(suspect), Assert.Single(Take(8, 1000)));
+        Assert.Equal(suspect.Bytes, Assert.Single(Take(8, 1000)));
         for (var i = 0; i < 7; i++) Take(8, 1000);
         _news.Offer(suspect, [Samples.Id(3)], isShort: true);
         Assert.Equal(RecordCodec.EncodeShort(suspect, [Samples.Id(3)]), Assert.Single(Take(8, 1000)));

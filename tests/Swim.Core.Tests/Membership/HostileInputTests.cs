@@ -122,7 +122,8 @@ public sealed class HostileInputTests
         [Samples.Alive(1) with { State = MemberState.Suspect }, Samples.Alive(3) with { State = MemberState.Dead }, Samples.Alive(9)];
 
     private static byte[] Packet(SwimMessageKind kind) => new SwimCodec(7).Encode(
-        new SwimMessage(kind, Samples.Id(2), 5, Samples.Id(kind == SwimMessageKind.PingReq ? 3 : 1), 6), [.. Accused().Append(Samples.Alive(2)).Select(RecordCodec.Encode)]);
+        new SwimMessage(kind, Samples.Id(2), 5, Samples.Id(kind == SwimMessageKind.PingReq ? 3 : 1), 6),
+        [.. Accused().Append(Samples.Alive(2)).Select(static record => record.Bytes)]);
 
     private static byte[] Mutate(byte[] bytes, Prng prng)
     {

@@ -59,7 +59,7 @@ public sealed class NewsTests
         var news = Enumerable.Range(10, 40).Select(static number => Samples.Alive(number) with { Meta = Samples.Meta(number) with { Name = new string('n', 255), Zone = new string('z', 100) } }).ToList();
         foreach (var record in news) node.Hear(record);
         node.Run(node.Options.GossipPeriod);
-        var length = RecordCodec.Encode(news[0]).Length;
+        var length = news[0].Bytes.Length;
         foreach (var toPeer in node.SentOf(SwimMessageKind.Gossip).GroupBy(static sent => sent.To))
         {
             Assert.Equal(node.Options.GossipPacketsMax, toPeer.Count());

@@ -79,7 +79,8 @@ internal sealed class OneNode
     }
 
     public void Receive(SwimMessageKind kind, int from, ulong seq, int target, params MemberRecord[] rumours) => Do((now, outbox) =>
-        Core.OnDatagram(now, _codec.Encode(new SwimMessage(kind, Samples.Id(from), seq, Samples.Id(target), 0), [.. rumours.Select(RecordCodec.Encode)]), outbox));
+        Core.OnDatagram(now, _codec.Encode(
+            new SwimMessage(kind, Samples.Id(from), seq, Samples.Id(target), 0), [.. rumours.Select(static one => one.Bytes)]), outbox));
 
     /// <summary>A ping of a member that holds the same as this node.</summary>
     public void PingOfLike(int from) => Do((now, outbox) => Core.OnDatagram(

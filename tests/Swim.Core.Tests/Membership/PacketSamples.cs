@@ -23,7 +23,7 @@ internal static class PacketSamples
     {
         var (codec, first) = (new SwimCodec(77), new SwimMessage(SwimMessageKind.Ping, Own.Id, 9, Other.Id, 11) { Ring = 13 });
         for (var kind = SwimMessageKind.Ping; kind <= SwimMessageKind.Recusal; kind++)
-            yield return codec.Encode(first with { Kind = kind }, [RecordCodec.Encode(Own), RecordCodec.Encode(Other, [Own.Id])]);
+            yield return codec.Encode(first with { Kind = kind }, [Own.Bytes, RecordCodec.Encode(Other, [Own.Id])]);
         var ack = first with { Kind = SwimMessageKind.Ack, Ring = 0, Coordinate = new byte[] { 1, 2, 3 } };
         yield return codec.Encode(ack, [RecordCodec.EncodeShort(Other, [])]);
         foreach (byte round in new byte[] { 1, 2 })

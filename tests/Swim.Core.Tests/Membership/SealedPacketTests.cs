@@ -29,7 +29,7 @@ public sealed class SealedPacketTests
         for (var number = 10; number < 80; number++)
         {
             var news = new SwimMessage(SwimMessageKind.Gossip, Samples.Id(2), 0, NodeId.None, 0);
-            _core.OnDatagram(new Now(0, 0), new SwimCodec(7, new LongSeal()).Encode(news, [RecordCodec.Encode(Samples.Alive(number))]), _outbox);
+            _core.OnDatagram(new Now(0, 0), new SwimCodec(7, new LongSeal()).Encode(news, [Samples.Alive(number).Bytes]), _outbox);
         }
 
         for (var due = _outbox.Items.OfType<SetTimer>().ToList(); due.Count > 0 && due[0].DueTicks < TimeSpan.FromSeconds(5).Ticks; due = [.. due.Skip(1).Concat(Fire(due[0])).OrderBy(static timer => timer.DueTicks)])

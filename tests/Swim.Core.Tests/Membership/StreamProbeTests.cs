@@ -160,7 +160,7 @@ public sealed class StreamProbeTests
         node.Silent.UnionWith([2, 3]);
         var asked = NextPing(node);
         var before = node.Core.Rejects[RejectReason.Unmatched];
-        var accusation = RecordCodec.Encode(Samples.Alive(3) with { State = MemberState.Dead });
+        var accusation = (Samples.Alive(3) with { State = MemberState.Dead }).Bytes;
         var body = _codec.Encode(new SwimMessage((SwimMessageKind)kind, Samples.Id(from), asked.Seq + off, Samples.Id(target), 0), [accusation]);
         node.Do((now, outbox) => node.Core.OnStreamPong(now, body, outbox));
         Assert.Equal(before + 1, node.Core.Rejects[RejectReason.Unmatched]);
@@ -176,7 +176,7 @@ public sealed class StreamProbeTests
         var node = OneNode.WithoutNews(1);
         var ping = new SwimMessage(SwimMessageKind.Ping, Samples.Id(2), 5, Samples.Id(1), 0);
         var suspicion = Samples.Alive(1) with { State = MemberState.Suspect };
-        var answer = Assert.IsType<AnswerPushPull>(Ask(node, _codec.Encode(ping, [.. new[] { Samples.Alive(2), suspicion }.Select(RecordCodec.Encode)])));
+        var answer = Assert.IsType<AnswerPushPull>(Ask(node, _codec.Encode(ping, [Samples.Alive(2).Bytes, suspicion.Bytes])));
         List<RecordView> told = [];
         Assert.Null(_codec.Decode(answer.Body, out var ack, told));
         Assert.Equal((SwimMessageKind.Ack, Samples.Id(1), 5UL, Samples.Id(1)), (ack.Kind, ack.From, ack.Seq, ack.Target));

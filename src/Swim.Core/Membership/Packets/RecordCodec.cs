@@ -36,8 +36,6 @@ internal static class RecordCodec
     private const int MetaFieldsToCentreShare = 16;
     private const int MetaFields = 17;
 
-    public static byte[] Encode(MemberRecord record) => record.Bytes;
-
     /// <summary>The bytes of a record; its metadata are the last of them, from <paramref name="metaAt"/> on. <see cref="MemberRecord.Bytes"/> keeps them.</summary>
     public static byte[] Encode(MemberRecord record, out int metaAt)
     {

@@ -33,7 +33,7 @@ internal sealed class Gossip(Prng prng)
     /// <summary>How many rumours are to be passed on.</summary>
     public int Count => _heard.Count;
 
-    /// <summary>Rumours dropped before their last round, for want of room.</summary>
+    /// <summary>Rumours dropped before their last round, for want of room; repair brings what they told.</summary>
     public long DroppedCount { get; private set; }
 
     /// <summary>Takes up a rumour that was news here. <paramref name="from"/>: who told it; the origin itself for own writes.</summary>

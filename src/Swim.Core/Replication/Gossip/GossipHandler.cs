@@ -24,9 +24,6 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
     private long _nextRound;
     private bool _isArmed;
 
-    /// <summary>Rumours dropped before their last round, for want of room; repair brings what they told.</summary>
-    public long DroppedCount => _gossip.DroppedCount;
-
     /// <summary>Own writes that were just appended.</summary>
     public void OnWritten(DeltaFrame frame) => _gossip.Hear(new Rumour(call.Self, frame), call.Self);
 

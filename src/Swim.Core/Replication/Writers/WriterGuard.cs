@@ -13,9 +13,6 @@ internal sealed class WriterGuard(ReplicaCall call, CellStore store)
 {
     private readonly SortedDictionary<ulong, ulong> _skipped = [];
 
-    /// <summary>Entries not learned so far; one that is offered again counts again.</summary>
-    public long SkippedCount { get; private set; }
-
     /// <summary>Contexts that named more writers than any can come to, and were not joined.</summary>
     public long OverlongCount { get; private set; }
 
@@ -36,7 +33,6 @@ internal sealed class WriterGuard(ReplicaCall call, CellStore store)
         store.Writers.Note(frame);
         Judge(frame, theirs);
         if (_skipped.Count == 0) return frame;
-        SkippedCount += _skipped.Count;
         var writers = _skipped.Keys.Take(WritersRetired.CountMax).ToList();
         call.Send(from, new WritersRetired(frame.Bucket, writers, [.. writers.Select(store.Writers.NextOf)]));
         return frame with { Context = theirs.Without(_skipped.Keys) };

@@ -12,11 +12,7 @@ internal sealed class Expression
 {
     private readonly Term _root;
 
-    private Expression(string text, Term root, IReadOnlyList<ExpressionVariable> variables) =>
-        (Text, _root, Variables) = (text, root, variables);
-
-    /// <summary>As it was written.</summary>
-    public string Text { get; }
+    private Expression(Term root, IReadOnlyList<ExpressionVariable> variables) => (_root, Variables) = (root, variables);
 
     /// <summary>Each variable once, in the order of the text.</summary>
     public IReadOnlyList<ExpressionVariable> Variables { get; }
@@ -36,7 +32,7 @@ internal sealed class Expression
         {
             var names = new Names();
             var root = new Parser(new TokenReader(Lexer.Read(text)), names).ReadAll();
-            return new Expression(text, root, [.. names.Variables]);
+            return new Expression(root, [.. names.Variables]);
         }
         catch (ExpressionException refusal)
         {
