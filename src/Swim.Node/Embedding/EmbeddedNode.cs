@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using Grpc.Core;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -11,6 +12,7 @@ using Swim.Client;
 using Swim.Client.Handlers;
 using Swim.Client.Jobs;
 using Swim.Client.Security;
+using Swim.Core.Storage;
 using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
 using Swim.Node.Observability;
@@ -305,6 +307,19 @@ internal sealed class EmbeddedNode(
         catch (IOException fault) when (SettingNames.InPlaceOfFlags(fault.Message) is var message && message != fault.Message)
         {
             throw new IOException(message, fault);
+        }
+        catch (DiskException fault) when (fault.GetType() == typeof(DiskException)
+            && SettingNames.InPlaceOfFlags(fault.Message) is var message && message != fault.Message)
+        {
+            throw new DiskException(message, fault);
+        }
+        // The UDP port is opened first. The web server's error for a TCP port already names its address.
+        catch (SocketException fault) when (fault.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            throw new SocketException(
+                (int)SocketError.AddressAlreadyInUse,
+                $"Swim's UDP port {Options.UdpPort} is in use, perhaps by another instance. Give each instance on this machine its own "
+                + $"{SettingNames.Section}:GrpcPort, such as 7410. Unless you set them, its HTTP and UDP ports are the next two.");
         }
     }
 

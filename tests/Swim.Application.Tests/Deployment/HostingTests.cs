@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Swim.Core.Backups;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Swim.Node.Disk;
@@ -87,6 +88,32 @@ public sealed class HostingTests
         await File.WriteAllTextAsync(all.PathOf("file"), "");
 
         Assert.Contains("Swim:Node:Data", (await Assert.ThrowsAsync<DiskException>(() => all.StartAsync("file/a"))).Message);
+    }
+
+    [Fact]
+    public async Task A_directory_that_was_restored_for_another_cluster_names_the_setting()
+    {
+        await using var all = new Instances();
+        using (var disk = LinuxDisk.OpenDirectory(all.PathOf("a")))
+        {
+            RestoreMarks.Begin(disk);
+            RestoreMarks.End(disk, "shop-2");
+        }
+
+        Assert.Contains("Swim:Node:Cluster shop-2", (await Assert.ThrowsAsync<DiskException>(() => all.StartAsync("a"))).Message);
+    }
+
+    [Fact]
+    public async Task A_port_that_is_in_use_names_the_port_and_the_setting()
+    {
+        await using var all = new Instances();
+        using var taken = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var port = ((IPEndPoint)taken.Client.LocalEndPoint!).Port;
+
+        var error = await Assert.ThrowsAsync<SocketException>(() => all.StartAsync("a", $"Swim:Node:UdpPort={port}"));
+
+        Assert.Equal(SocketError.AddressAlreadyInUse, error.SocketErrorCode);
+        Assert.Matches($"port {port} is in use.*Swim:Node:GrpcPort", error.Message);
     }
 
     [Theory, InlineData("off"), InlineData("on")]
