@@ -51,11 +51,16 @@ has_struck() {
 }
 
 check_checkouts() {
+  prove_checkouts
+  kill_jobs
+}
+
+# Lets the remaining runs finish, and compares them with the ledger.
+prove_checkouts() {
   local name="${CHECKOUTS##*/}"
   fault_ends "checking $CHECKOUT_RUNS runs"
   begin_wave
   await_job customers
-  kill_jobs
   prove "${name}_charges" "$(entries charged)" "$CHECKOUT_RUNS" "$CHECKOUT_RUNS"
   prove "${name}_refunds" "$(entries refunded)"
   prove "${name}_faults" "$(wc -l <"$CHECKOUTS/struck")"

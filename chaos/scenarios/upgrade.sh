@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # Sourced by chaos/run.sh: a cluster of an older version is upgraded to this one under load, node by node, goes back the same way, and
 # is upgraded again. Going back works as long as nobody uses what only the new version has. If the older version has schedules, one of
-# them, loops and waits stay open all the while (upgrade-open-work.sh).
+# them, loops and waits stay open all the while (upgrade-open-work.sh). If it has workflow methods, each restart interrupts a wave of
+# checkouts (methods.sh).
 
-readonly NEWER="$NODE_PROGRAM"
+readonly NEWER="$NODE_PROGRAM" UPGRADE_RESTARTS=15
 
 prepare_upgrade() { NODE_PROGRAM="$OLDER/swim.dll"; }
 
@@ -21,6 +22,10 @@ run_with() {
 roll() {
   local name
   for name in "${@:2}"; do
+    if [[ -n $CHECKOUTS ]]; then
+      amid_wave
+      has_struck "$name is about to restart"
+    fi
     run_with "$1" "$name"
     more_acks "$RATE"
   done
@@ -33,6 +38,7 @@ fault_upgrade() {
     open_work=false
   fi
   if $open_work; then begin_open_work; fi
+  if older_has journal; then start_checkouts methods "$UPGRADE_RESTARTS"; fi
   roll "$NEWER" n3 n0
   load_goes_on
   if $open_work; then work_on_the_way_up n3; fi
@@ -45,4 +51,5 @@ fault_upgrade() {
   if $open_work; then work_when_back; fi
   roll "$NEWER" "${NODES[@]}"
   if $open_work; then end_open_work; fi
+  if [[ -n $CHECKOUTS ]]; then prove_checkouts; fi
 }
