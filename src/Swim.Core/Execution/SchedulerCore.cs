@@ -132,7 +132,7 @@ public sealed class SchedulerCore
             case Dispatch m: OnDispatch(call, from, m); break;
             case LeaseExtended m: _leases.Extend(now, m); _workers.Attempts.OnLeases(call, m); break;
             case AttemptHasKey m: _workers.Attempts.OnKey(call, m); break;
-            case StopAttempt m: OnStop(call, from, m.Attempt); break;
+            case StopAttempt m: OnStop(call, from, m); break;
             case Preempt m when m.ExecutorEpoch == _placement.Epoch: OnPreempt(call, from, m); break;
             case AttemptEndedAck m: _ended.OnAck(m); _workers.Attempts.OnAck(call, m); break;
             case AttemptNotesAck m: _notes.OnAck(m); break;
@@ -252,10 +252,12 @@ public sealed class SchedulerCore
         outbox.SetTimer(new NodeTimer(LeaseTimer, 0, 0), next);
     }
 
-    private void OnStop(ExecutorCall call, NodeId from, AttemptId attempt)
+    private void OnStop(ExecutorCall call, NodeId from, StopAttempt stop)
     {
+        var attempt = stop.Attempt;
         if (_running.ContainsKey(attempt)) call.Outbox.Add(new StopTask(attempt));
         if (_running.ContainsKey(attempt) || _workers.Attempts.TryStop(call, attempt) || _ended.TryRepeat(call, attempt)) return;
+        if (stop.ExecutorEpoch != 0 && stop.ExecutorEpoch < call.Placement.Epoch) return;
         _ended.Remember(attempt);
         var why = new TaskFailure("CANCELLED", "Stopped before it began.", false);
         call.Send(from, new AttemptEnded(attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, default, why, 0, 0)));

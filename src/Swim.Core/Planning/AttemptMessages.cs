@@ -46,6 +46,12 @@ public sealed record Dispatch(
 /// <summary>Stop this attempt; its end is reported as usual, as stopped where it was not known.</summary>
 public sealed record StopAttempt(AttemptId Attempt) : PeerMessage
 {
+    /// <summary>
+    /// The epoch in which the executor was given the attempt, or 0 if the sender doesn't wait for an answer. An executor that has restarted
+    /// since then doesn't report an unknown attempt as stopped, because a worker may still be running it.
+    /// </summary>
+    internal ulong ExecutorEpoch { get; init; }
+
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 

@@ -18,11 +18,11 @@ internal sealed partial class KernelCluster
         After(id, 0, kernel => kernel.OnWorker(NowOf(id), connection, input));
     }
 
-    /// <summary>A dead node starts from its log, with a new boot counter.</summary>
-    public void Reboot(int node)
+    /// <summary>A dead node starts from its log, with a new boot counter. By default, all nodes learn of it at once.</summary>
+    public void Reboot(int node, int[]? toldTo = null)
     {
         var id = new NodeId((ulong)node);
         _restarts[id] = _restarts.GetValueOrDefault(id) + 1;
-        Restart(node);
+        Restart(node, toldTo);
     }
 }

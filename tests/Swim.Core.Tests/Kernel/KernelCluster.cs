@@ -214,23 +214,23 @@ internal sealed partial class KernelCluster
     }
 
     /// <summary>A node that was dead is back, with what it held.</summary>
-    public void Revive(int node)
+    public void Revive(int node, int[]? toldTo = null)
     {
         var id = new NodeId((ulong)node);
         _dead.Remove(id);
         _kernels[id].OnPersisted(NowOf(id), _kernels[id].Appended);
         Start(id);
-        TellMembers();
+        TellMembers(toldTo);
     }
 
     /// <summary>A dead node starts from its log.</summary>
-    public void Restart(int node)
+    public void Restart(int node, int[]? toldTo = null)
     {
         var id = new NodeId((ulong)node);
         _kernels[id] = new StateKernel(id, Replicas[id] = Recovered(node), new SchedulerCore(MetaOf(id).Slots));
         ReadClockAnew(id);
         _kernels[id].OnRecovered(_logs[id].Count);
-        Revive(node);
+        Revive(node, toldTo);
     }
 
     /// <summary>A dead node gets an old copy of its log back, which has so many records.</summary>

@@ -40,6 +40,7 @@ internal static class PeerSamples
     [
         new Forward(1, new RetryCommand("default", Workflow) { IsBulk = true }),
         new AttemptHasKey(Attempt) { AcceptsLateSuccess = true },
+        new StopAttempt(Attempt) { ExecutorEpoch = 2 },
         new Dispatch(Attempt, 1, 2, 3, "a:b", "{}"u8.ToArray(), default)
         {
             ForWorker = new WorkerTerms(7, "", "default", "", default) { CountedAttempt = 2, MaxAttempts = 3 },

@@ -146,9 +146,10 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
     /// <summary>Asks the executor to stop an attempt, unless the executor has restarted since it was given the attempt.</summary>
     public void SendStop(AttemptId attempt, ClaimWatch claim)
     {
-        // A restarted executor would answer that the attempt never began, although a worker may still be running it. The attempt stays
-        // open until that worker reconnects or its lease expires.
-        if (call.Placement.EpochOf(claim.Executor) <= claim.ExecutorEpoch) call.Send(claim.Executor, new StopAttempt(attempt));
+        // A worker may still be running the attempt, which stays open until that worker reconnects or its lease expires. An executor
+        // below level 5 doesn't get the epoch, and would answer that the attempt never began.
+        if (call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch) return;
+        call.Send(claim.Executor, new StopAttempt(attempt) { ExecutorEpoch = claim.ExecutorEpoch });
     }
 
     /// <summary>Forgets the claims of buckets that are not this node's any more.</summary>

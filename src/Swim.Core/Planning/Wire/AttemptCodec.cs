@@ -88,7 +88,12 @@ internal static class AttemptCodec
         table.Add(MessageType.StopAttempt, new WireForm<StopAttempt>(
             1,
             static (ref to, message) => message.Attempt.Write(ref to),
-            static (ref from) => new(AttemptId.Read(ref from))));
+            static (ref from) => new(AttemptId.Read(ref from)))
+            .Then(
+                LanguageLevel.OfJobControl,
+                static message => message.ExecutorEpoch != 0,
+                static (ref to, message) => to.Write(message.ExecutorEpoch),
+                static (ref from, message) => message with { ExecutorEpoch = from.ReadUInt64() }));
 
         table.Add(MessageType.AttemptHandedBack, new WireForm<AttemptHandedBack>(
             1,
