@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Collections.Concurrent;
-using System.Text;
 using System.Transactions;
 using Microsoft.Extensions.Logging;
 
@@ -52,18 +50,7 @@ internal sealed partial class EnqueueWarnings(ILogger log)
     /// <summary>Warns if a key can't be stored unchanged. Rejecting or escaping it would break the keys of stored jobs.</summary>
     public void CheckKey(string kind, string name, string? key)
     {
-        if (HasUnpairedSurrogate(key) && IsFirst(kind, name)) LogUnpairedSurrogate(log, kind, name);
-    }
-
-    private static bool HasUnpairedSurrogate(ReadOnlySpan<char> text)
-    {
-        while (text.IndexOfAnyInRange('\uD800', '\uDFFF') is >= 0 and var at)
-        {
-            if (Rune.DecodeFromUtf16(text[at..], out _, out var length) != OperationStatus.Done) return true;
-            text = text[(at + length)..];
-        }
-
-        return false;
+        if (!Utf16.IsWellFormed(key) && IsFirst(kind, name)) LogUnpairedSurrogate(log, kind, name);
     }
 
     private static bool HasAmbientTransaction()

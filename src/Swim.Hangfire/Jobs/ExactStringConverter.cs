@@ -1,8 +1,7 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Swim.Client;
 
 namespace Swim.Hangfire.Jobs;
 
@@ -23,7 +22,7 @@ internal sealed class ExactStringConverter : JsonConverter<string>
 
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
     {
-        if (IsWellFormed(value))
+        if (Utf16.IsWellFormed(value))
         {
             writer.WriteStringValue(value);
             return;
@@ -32,16 +31,5 @@ internal sealed class ExactStringConverter : JsonConverter<string>
         writer.WriteStartArray();
         writer.WriteBase64StringValue(MemoryMarshal.AsBytes(value.AsSpan()));
         writer.WriteEndArray();
-    }
-
-    private static bool IsWellFormed(ReadOnlySpan<char> text)
-    {
-        while (text.IndexOfAnyInRange('\uD800', '\uDFFF') is >= 0 and var start)
-        {
-            if (Rune.DecodeFromUtf16(text[start..], out _, out var length) != OperationStatus.Done) return false;
-            text = text[(start + length)..];
-        }
-
-        return true;
     }
 }

@@ -1,3 +1,4 @@
+using Swim.Client;
 using Swim.Core.Workflows.Documents;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -79,7 +80,8 @@ internal sealed class YamlWalk(IScanner scanner)
     private DocumentNode? ReadScalar(Scalar scalar)
     {
         var (line, column) = PlaceOf(scalar);
-        if (!IsWellFormed(scalar.Value)) return Fail(scalar, "This string contains half of a surrogate pair: write the character itself.");
+        if (!Utf16.IsWellFormed(scalar.Value))
+            return Fail(scalar, "This string contains half of a surrogate pair: write the character itself.");
         if (scalar.Style != ScalarStyle.Plain) return DocumentNode.Text(scalar.Value, line, column);
         return YamlScalar.Resolve(scalar.Value, line, column, out var fault) ?? Fail(scalar, $"'{DocumentPath.Shorten(scalar.Value)}' is not a valid number: {fault}; put it in quotes to keep it as text.");
     }
@@ -124,7 +126,8 @@ internal sealed class YamlWalk(IScanner scanner)
             not Scalar => "A name must be a string, not a list or an object.",
             Scalar { Style: ScalarStyle.Plain, Value: "<<" } => "Merge keys (<<) are not supported: write the fields here.",
             Scalar { Style: ScalarStyle.Plain, Value: "" } => "The name before the colon is missing: write it.",
-            Scalar name when !IsWellFormed(name.Value) => "This name contains half of a surrogate pair: write the character itself.",
+            Scalar name when !Utf16.IsWellFormed(name.Value) =>
+                "This name contains half of a surrogate pair: write the character itself.",
             Scalar { Style: ScalarStyle.Plain } name when OddCharacter.IsSpace(name.Value[0]) || OddCharacter.IsSpace(name.Value[^1]) =>
                 $"A no-break space or the like (U+{(int)name.Value.First(OddCharacter.IsSpace):X4}) is part of this name: replace it with a normal space.",
             Scalar name when !names.Add(name.Value) => $"The name '{DocumentPath.Shorten(name.Value)}' appears twice in this object: remove one.",
@@ -133,17 +136,6 @@ internal sealed class YamlWalk(IScanner scanner)
         if (wrong is null) return (Scalar)current;
         Fail(current, wrong);
         return null;
-    }
-
-    // An escape such as "\ud800" can put into a string what no UTF-8 text holds.
-    private static bool IsWellFormed(string text)
-    {
-        for (var at = 0; at < text.Length; at++)
-        {
-            if (!char.IsSurrogate(text[at])) continue;
-            if (!char.IsHighSurrogate(text[at]) || at + 1 == text.Length || !char.IsLowSurrogate(text[++at])) return false;
-        }
-        return true;
     }
 
     private static (int Line, int Column) PlaceOf(ParsingEvent at) => ((int)at.Start.Line, (int)at.Start.Column);
