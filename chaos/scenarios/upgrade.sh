@@ -4,7 +4,7 @@
 # them, loops and waits stay open all the while (upgrade-open-work.sh). If it has workflow methods, each restart interrupts a wave of
 # checkouts (methods.sh).
 
-readonly NEWER="$NODE_PROGRAM" UPGRADE_RESTARTS=15
+readonly NEWER="$NODE_PROGRAM"
 
 prepare_upgrade() { NODE_PROGRAM="$OLDER/swim.dll"; }
 
@@ -38,7 +38,8 @@ fault_upgrade() {
     open_work=false
   fi
   if $open_work; then begin_open_work; fi
-  if older_has journal; then start_checkouts methods "$UPGRADE_RESTARTS"; fi
+  # Each node restarts three times: up, back, and up again.
+  if older_has journal; then start_checkouts methods $((3 * ${#NODES[@]})); fi
   roll "$NEWER" n3 n0
   load_goes_on
   if $open_work; then work_on_the_way_up n3; fi
