@@ -1,4 +1,9 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
 using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Checkers.Methods;
@@ -15,12 +20,27 @@ internal sealed class CleanupComesFirstChecker(MethodLedger ledger) : MethodChec
 
         // Handlers run at least once, so a duplicate may begin at any time.
         if (earlier.Exists(other => other.Key == execution.Key)) return null;
-        return First(
+        var violation = First(
             from child in CallsAround(execution)
             where child.Name is MethodDocuments.Method or MethodDocuments.Flow
             from other in earlier
             where CallsAround(other).Any(call => FollowsStop(call, child))
             select $"cleans up the stopped {child}, but comes after {other} which was called since the stop");
+        if (violation is null || !execution.IsUndo) return violation;
+
+        var isLate = earlier.Exists(step => !step.IsUndo && JsonNode.DeepEquals(step.Call, execution.Call) && WasGivenUp(step.Attempt.Id));
+        return isLate && Ledger.Cluster.Excuses.Use(Excuse.ResultOutlastedLease, made.Run) ? null : violation;
+    }
+
+    // True if the step was cancelled only after a fault had kept its worker away for a whole lease.
+    private bool WasGivenUp(AttemptId attempt)
+    {
+        var evidence = Ledger.Cluster.Evidence;
+        var end = evidence.Writes.Of(attempt.Workflow)
+            .FirstOrDefault(static write => write.Kind == CellKind.Status && write.Cell.Status.State.IsTerminal());
+        return end?.Cell.Status.State == TaskState.Cancelled
+            && end.At - evidence.Writes.ClaimOf(attempt)?.At >= WorkerTiming.Lease
+            && evidence.WasDisrupted(attempt, end.At - WorkerTiming.Lease);
     }
 
     private static bool FollowsStop(MadeCall call, MadeCall child) => call.By.Run == child.By.Run && call.By.Chain
