@@ -24,6 +24,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private const string CancelledItem = "X_HF_Canceled";
 
     private static readonly TimeSpan DelayMax = TimeSpan.FromDays(366), CancellationTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DeletionCheckTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SwimStorage _storage;
     private readonly SwimConnection _connection;
@@ -66,8 +67,12 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
         if (_job.State.Name == AwaitingState.StateName) state = Change(StoredJob.NextStateOf(Payload));
         else if (_job.State.Name == ScheduledState.StateName) state = Change(new EnqueuedState(Payload.Queue));
         if (state is null or EnqueuedState) state = Change(NewProcessingState(_run.Executor, _task.WorkflowId));
-        if (state is ProcessingState) state = Change(Perform());
-        return End(state);
+        if (state is not ProcessingState) return End(state);
+
+        var outcome = Perform();
+        // A success would override the cancellation, whereas a snooze completes it.
+        if (IsDeletedInCluster()) throw _task.Snooze(default);
+        return End(Change(outcome));
     }
 
     public void ThrowIfCancellationRequested()
@@ -145,6 +150,23 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             if (UnsupportedException.In(error) is { } unsupported) throw Fail(unsupported, "The job uses an unsupported feature.");
             var cause = error is JobPerformanceException { InnerException: { } inner } ? inner : error;
             return new FailedState(cause, _run.Executor) { Reason = "An exception occurred during performance of the job." };
+        }
+    }
+
+    // A call to Delete can return before its cancellation has reached this attempt.
+    private bool IsDeletedInCluster()
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(ShutdownToken);
+        timeout.CancelAfter(DeletionCheckTimeout);
+        try
+        {
+            var run = _storage.Cluster.Client.GetAsync(_task.WorkflowId, _task.Namespace, cancel: timeout.Token).Block();
+            return run.State is V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled;
+        }
+        catch (Exception error) when (error is SwimException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The method has already run, so an outage or a shutdown must not discard its outcome.
+            return IsDeleted;
         }
     }
 

@@ -92,6 +92,18 @@ public abstract class StateChangeTests(Engine engine) : Suite(engine)
         Assert.Equal(["ran"], Events);
     }
 
+    // Under load, a method often returns before the cancellation has reached its token.
+    [Fact]
+    public async Task Many_jobs_that_delete_themselves_all_stay_deleted()
+    {
+        var ids = await Task.WhenAll(
+            Enumerable.Range(0, 300).Select(_ => Task.Run(() => Jobs.Enqueue(() => DeleteSelf(Tag, false, null!)))));
+        await SeeAsync("ran", ids.Length);
+        await SettleAsync();
+        foreach (var id in ids) await ReachAsync(id, Deleted);
+        Assert.Equal(ids.Length, Events.Length);
+    }
+
     [Theory]
     [InlineData(Scheduled, 1)]
     [InlineData(Awaiting, 1)]
