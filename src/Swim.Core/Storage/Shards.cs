@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
 
@@ -20,7 +21,8 @@ public static class Shards
     public static int Of(int bucket) => bucket / BucketsEach;
 
     /// <summary>The buckets of a shard, ascending.</summary>
-    public static IEnumerable<int> BucketsOf(int shard) => Enumerable.Range(shard * BucketsEach, BucketsEach);
+    public static IEnumerable<int> BucketsOf(int shard) =>
+        Enumerable.Range(shard * BucketsEach, BucketsEach).TakeWhile(static bucket => bucket < Buckets.CountOfAll);
 
     /// <summary>The name of a shard's file in the checkpoint of <paramref name="position"/>.</summary>
     internal static string NameOf(int shard, long position) =>

@@ -53,7 +53,11 @@ public sealed class DamagedHistoryTests : IDisposable
     [Trait("Speed", "Long")]
     public async Task Sealed_runs_outlive_the_loss_of_their_index()
     {
+        // A pause is stored in the system bucket, which has the last file of the checkpoint to itself.
+        await using (var first = await NodeHost.StartAsync(Options))
+            Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync(["pool", "pause", "mail", $"--server=127.0.0.1:{first.GrpcPort}"])).ExitCode);
         var ids = await SealJobsAsync();
+        Assert.Single(Directory.GetFiles(Data, "state-40-*.part"));
         foreach (var file in Directory.GetFiles(Data, "state-*.part")) File.Delete(file);
 
         await using var node = await NodeHost.StartAsync(Options with { AcceptLogDamage = true });

@@ -136,6 +136,10 @@ public sealed class CheckpointTests
     }
 
     [Fact]
+    public void The_shards_contain_each_bucket_once_and_nothing_else() =>
+        Assert.Equal(Enumerable.Range(0, Buckets.CountOfAll), Enumerable.Range(0, Shards.Count).SelectMany(Shards.BucketsOf));
+
+    [Fact]
     public void Every_flipped_bit_in_the_manifest_is_reported_and_nothing_changed()
     {
         var written = Checkpointed(out _);
