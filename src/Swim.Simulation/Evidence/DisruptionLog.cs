@@ -31,6 +31,11 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher, IObserver
     public bool AffectedAnyNode(TimeSpan from, TimeSpan to, Disruption kinds = Disruption.AnyFault) =>
         cluster.Nodes.Any(node => Affected(node.Index, from, to, kinds));
 
+    /// <summary>Returns how much of that time the node was down, frozen or partitioned.</summary>
+    public TimeSpan TimeUnreachable(int node, TimeSpan from, TimeSpan to) => new(_intervals
+        .Where(interval => interval.Node == node && (interval.Kinds & (Disruption.Down | Disruption.Stall | Disruption.Partition)) != 0)
+        .Sum(interval => Math.Max(0, Math.Min(interval.To.Ticks, to.Ticks) - Math.Max(interval.From.Ticks, from.Ticks))));
+
     /// <summary>True if the node had crashed before that time, however long ago, and was still down.</summary>
     public bool WasDownAfterCrash(int node, TimeSpan at) => _intervals.Where(interval => interval.Node == node && interval.From <= at)
         .Reverse().TakeWhile(static interval => interval.Kinds.HasFlag(Disruption.Down))

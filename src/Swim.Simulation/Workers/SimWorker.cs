@@ -83,10 +83,16 @@ internal sealed class SimWorker
     {
         After(Tick, OnTick);
         if (_stream is { IsReset: true } || _cluster.Elapsed >= _givesUpAt) Disconnect();
-        if (_cluster.Elapsed - _heard >= WorkerTiming.Lease) StopAll();
+        if (_cluster.Elapsed - _heard >= WorkerTiming.Lease) OnLeaseExpired();
         foreach (var attempt in Running.Where(attempt => attempt.LeaseUntilUnixMs is > 0 and var ms && ms <= _cluster.TrueMs))
             End(attempt, null);
         if (_stream is null && _cluster.Elapsed >= _awayUntil) Connect();
+    }
+
+    private void OnLeaseExpired()
+    {
+        foreach (var attempt in _attempts.Values) attempt.LeaseExpiredAt ??= _cluster.Elapsed;
+        StopAll();
     }
 
     private void Connect()

@@ -5,6 +5,7 @@ using Swim.Core.Contract.Journals;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Simulation.Methods;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Checkers.Methods;
 
@@ -28,19 +29,19 @@ internal sealed class CleanupComesFirstChecker(MethodLedger ledger) : MethodChec
             select $"cleans up the stopped {child}, but comes after {other} which was called since the stop");
         if (violation is null || !execution.IsUndo) return violation;
 
-        var isLate = earlier.Exists(step => !step.IsUndo && JsonNode.DeepEquals(step.Call, execution.Call) && WasGivenUp(step.Attempt.Id));
+        var isLate = earlier.Exists(step => !step.IsUndo && JsonNode.DeepEquals(step.Call, execution.Call) && WasGivenUp(step.Attempt));
         return isLate && Ledger.Cluster.Excuses.Use(Excuse.ResultOutlastedLease, made.Run) ? null : violation;
     }
 
-    // True if the step was cancelled only after a fault had kept its worker away for a whole lease.
-    private bool WasGivenUp(AttemptId attempt)
+    // True if the step was cancelled only after its own worker or executor had been unreachable for a whole lease.
+    private bool WasGivenUp(SimAttempt attempt)
     {
         var evidence = Ledger.Cluster.Evidence;
-        var end = evidence.Writes.Of(attempt.Workflow)
+        var end = evidence.Writes.Of(attempt.Id.Workflow)
             .FirstOrDefault(static write => write.Kind == CellKind.Status && write.Cell.Status.State.IsTerminal());
-        return end?.Cell.Status.State == TaskState.Cancelled
-            && end.At - evidence.Writes.ClaimOf(attempt)?.At >= WorkerTiming.Lease
-            && evidence.WasDisrupted(attempt, end.At - WorkerTiming.Lease);
+        if (end?.Cell.Status.State != TaskState.Cancelled || evidence.Writes.ClaimOf(attempt.Id) is not { } claim) return false;
+        return attempt.LeaseExpiredAt <= end.At
+            || evidence.Disruptions.TimeUnreachable(claim.Executors[0], claim.At, end.At) >= WorkerTiming.Lease;
     }
 
     private static bool FollowsStop(MadeCall call, MadeCall child) => call.By.Run == child.By.Run && call.By.Chain
