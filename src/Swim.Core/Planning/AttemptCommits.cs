@@ -35,6 +35,7 @@ internal sealed class AttemptCommits(
         if (!task.IsReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsIn(ended.Outcome.Output))
             ended = ended with { Outcome = AsFailure(ended.Outcome, UnexpectedDecision) };
         if (!flow.Rollbacks.Facts.TryNote(cells, ended)) return false;
+        if (CancellationWins(cells, task)) ended = ended with { Outcome = ended.Outcome with { Kind = AttemptOutcomeKind.Stopped } };
         if (ended.IsLate || cells.HasImpossibleStatus(task)) return true;
         AttemptTails.Keep(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
@@ -92,6 +93,10 @@ internal sealed class AttemptCommits(
     }
 
     private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);
+
+    private static bool CancellationWins(WorkflowCells cells, TaskDefinition task) =>
+        cells is { Phase: WorkflowPhase.Cancelling, Cause: StopCause.Cancelled } && cells.Run!.Stops(task)
+        && task.Arguments.ContainsKey(Jobs.CancellationWinsArgument);
 
     // When a worker reconnects to another node, its former node reports the attempts as stopped although they still run.
     private static bool HasMovedOn(NodeId executor, AttemptId attempt, TaskStatus? status) =>

@@ -22,6 +22,9 @@ internal static class JobRequests
 
     private const string LinkKeyPrefix = "hf-link/";
 
+    // In Swim, a late success overrides a cancellation unless the task has this argument. A deleted Hangfire job must stay deleted.
+    private const string CancellationWinsArgument = "swim-cancellation-wins";
+
     private static readonly ConcurrentDictionary<Shape, string> Templates = new();
 
     private static readonly string LinkTemplate = Spelling.TextOf(DocumentOf(Tools.Link, TaskOf(Tools.Link, LinkAttempts)));
@@ -108,6 +111,7 @@ internal static class JobRequests
     {
         // Hangfire decides whether and when to retry, so Swim's own policy must never be the limit.
         var task = TaskOf(Tools.OfQueue(shape.Queue), HandlerRules.AttemptsMax, TimeSpan.Zero);
+        task["arguments"]![CancellationWinsArgument] = true;
         if (shape.HasLock) task["concurrency"] = EncodedJob.KeyPlaceholder;
         var wait = shape.IsContinuation ? new JsonObject { ["event"] = Tools.Release }
             : shape.IsDelayed ? new JsonObject { ["time"] = JobArguments.ReferenceTo("swim-due") }

@@ -70,7 +70,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
         if (state is not ProcessingState) return End(state);
 
         var outcome = Perform();
-        // A success would override the cancellation, whereas a snooze completes it.
+        // Filters must not see a deleted job succeed or fail. A snooze completes the cancellation.
         if (IsDeletedInCluster()) throw _task.Snooze(default);
         return End(Change(outcome));
     }
@@ -165,7 +165,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
         }
         catch (Exception error) when (error is SwimException or OperationCanceledException or ObjectDisposedException)
         {
-            // The method has already run, so an outage or a shutdown must not discard its outcome.
+            // The method has already run, so its outcome is reported. The planner discards it if the job was deleted.
             return IsDeleted;
         }
     }

@@ -16,6 +16,9 @@ internal sealed class SimAttempt(AssignToWorker assignment)
 
     public long LeaseUntilUnixMs { get; set; } = assignment.Dispatch.LeaseUntilUnixMs;
 
+    /// <summary>When its worker had first heard nothing from a node for a whole lease, or null if that never happened.</summary>
+    public TimeSpan? LeaseExpiredAt { get; set; }
+
     /// <summary>Null while it runs.</summary>
     public ResultInput? End { get; set; }
 

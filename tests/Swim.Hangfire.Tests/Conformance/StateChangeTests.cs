@@ -94,14 +94,15 @@ public abstract class StateChangeTests(Engine engine) : Suite(engine)
 
     // Under load, a method often returns before the cancellation has reached its token.
     [Fact]
-    public async Task Many_jobs_that_delete_themselves_all_stay_deleted()
+    public async Task Filters_never_see_a_job_succeed_that_has_deleted_itself()
     {
+        new Hooks(Tag) { Applied = context => Probe.Add(context.NewState.Name) }.Install();
         var ids = await Task.WhenAll(
             Enumerable.Range(0, 300).Select(_ => Task.Run(() => Jobs.Enqueue(() => DeleteSelf(Tag, false, null!)))));
         await SeeAsync("ran", ids.Length);
         await SettleAsync();
         foreach (var id in ids) await ReachAsync(id, Deleted);
-        Assert.Equal(ids.Length, Events.Length);
+        Assert.DoesNotContain(Succeeded, Events);
     }
 
     [Theory]
@@ -215,5 +216,34 @@ public abstract class StateChangeTests(Engine engine) : Suite(engine)
 
     public sealed class OnHangfire(HangfireEngine engine) : StateChangeTests(engine), IClassFixture<HangfireEngine>;
 
-    public sealed class OnSwim(SwimEngine engine) : StateChangeTests(engine), IClassFixture<SwimEngine>;
+    public sealed class OnSwim(SwimEngine engine) : StateChangeTests(engine), IClassFixture<SwimEngine>
+    {
+        // Hangfire holds the job's lock while filters run, so only Swim can accept a deletion at this point.
+        [Theory]
+        [InlineData(Succeeded)]
+        [InlineData(Failed)]
+        public async Task A_job_that_is_deleted_just_before_its_outcome_is_stored_stays_deleted(string outcome)
+        {
+            var workflowId = "";
+            new Hooks(Tag)
+            {
+                Electing = context =>
+                {
+                    if (outcome == Failed && context.CandidateState is SucceededState)
+                        context.CandidateState = new FailedState(new InvalidOperationException());
+                },
+                Applied = context =>
+                {
+                    if (context.NewState is ProcessingState processing) workflowId = processing.WorkerId;
+                    if (context.NewState.Name == outcome) Probe.Add($"deleted: {Jobs.Delete(context.BackgroundJob.Id)}");
+                },
+            }.Install(order: 100);
+            var id = Jobs.Enqueue(() => Work.Record(Tag, "ran"));
+            await SeeAsync("deleted: True");
+
+            // A job also shows as deleted while its cancellation is still in progress.
+            await Host.Swim.WaitAsync(workflowId).WaitAsync(Wait.Timeout);
+            Assert.Equal(Deleted, Host.StateOf(id));
+        }
+    }
 }

@@ -132,7 +132,8 @@ public sealed class OtherCallerTests(OtherCallerTests.Application app) : IClassF
     {
         using var client = Host.Connect("submit");
         var lookalike = Request;
-        lookalike.Document = lookalike.Document.Replace(JobTool, "builtin:echo").Replace("\"payload\"", "\"value\"");
+        lookalike.Document = lookalike.Document.Replace(JobTool, "builtin:echo").Replace("\"payload\"", "\"value\"")
+            .Replace(",\"swim-cancellation-wins\":true", "");
         await client.RunAsync(lookalike);
         var recurring = new Recurring.RecurringPayload("fake", Payload.Call, "UTC", null, default);
         var input = Encoding.UTF8.GetString(StoredJson.InputOf(recurring, ""));
