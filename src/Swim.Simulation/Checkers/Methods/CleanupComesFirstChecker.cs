@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
-using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
