@@ -31,10 +31,19 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher, IObserver
     public bool AffectedAnyNode(TimeSpan from, TimeSpan to, Disruption kinds = Disruption.AnyFault) =>
         cluster.Nodes.Any(node => Affected(node.Index, from, to, kinds));
 
-    /// <summary>Returns how much of that time the node was down, frozen or partitioned.</summary>
-    public TimeSpan TimeUnreachable(int node, TimeSpan from, TimeSpan to) => new(_intervals
-        .Where(interval => interval.Node == node && (interval.Kinds & (Disruption.Down | Disruption.Stall | Disruption.Partition)) != 0)
-        .Sum(interval => Math.Max(0, Math.Min(interval.To.Ticks, to.Ticks) - Math.Max(interval.From.Ticks, from.Ticks))));
+    /// <summary>Returns the longest stretch of that time in which the node was down, frozen or partitioned without a break.</summary>
+    public TimeSpan LongestOutage(int node, TimeSpan from, TimeSpan to)
+    {
+        long longest = 0, current = 0;
+        foreach (var interval in _intervals.Where(interval => interval.Node == node))
+        {
+            var overlap = Math.Max(0, Math.Min(interval.To.Ticks, to.Ticks) - Math.Max(interval.From.Ticks, from.Ticks));
+            current = (interval.Kinds & (Disruption.Down | Disruption.Stall | Disruption.Partition)) != 0 ? current + overlap : 0;
+            longest = Math.Max(longest, current);
+        }
+
+        return new TimeSpan(longest);
+    }
 
     /// <summary>True if the node had crashed before that time, however long ago, and was still down.</summary>
     public bool WasDownAfterCrash(int node, TimeSpan at) => _intervals.Where(interval => interval.Node == node && interval.From <= at)

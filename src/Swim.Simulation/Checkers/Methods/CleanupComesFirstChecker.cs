@@ -32,15 +32,15 @@ internal sealed class CleanupComesFirstChecker(MethodLedger ledger) : MethodChec
         return isLate && Ledger.Cluster.Excuses.Use(Excuse.ResultOutlastedLease, made.Run) ? null : violation;
     }
 
-    // True if the step was cancelled only after its own worker or executor had been unreachable for a whole lease.
+    // True if the step was cancelled only after a fault had kept its own worker or executor unreachable for a whole lease.
     private bool WasGivenUp(SimAttempt attempt)
     {
         var evidence = Ledger.Cluster.Evidence;
         var end = evidence.Writes.Of(attempt.Id.Workflow)
             .FirstOrDefault(static write => write.Kind == CellKind.Status && write.Cell.Status.State.IsTerminal());
         if (end?.Cell.Status.State != TaskState.Cancelled || evidence.Writes.ClaimOf(attempt.Id) is not { } claim) return false;
-        return attempt.LeaseExpiredAt <= end.At
-            || evidence.Disruptions.TimeUnreachable(claim.Executors[0], claim.At, end.At) >= WorkerTiming.Lease;
+        return (attempt.LeaseExpiredAt <= end.At && evidence.WasDisrupted(attempt.Id, end.At))
+            || evidence.Disruptions.LongestOutage(claim.Executors[0], claim.At, end.At) >= WorkerTiming.Lease;
     }
 
     private static bool FollowsStop(MadeCall call, MadeCall child) => call.By.Run == child.By.Run && call.By.Chain
