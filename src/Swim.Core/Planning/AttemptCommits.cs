@@ -35,7 +35,8 @@ internal sealed class AttemptCommits(
         if (!task.IsReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsIn(ended.Outcome.Output))
             ended = ended with { Outcome = AsFailure(ended.Outcome, UnexpectedDecision) };
         if (!flow.Rollbacks.Facts.TryNote(cells, ended)) return false;
-        if (CancellationWins(cells, task)) ended = ended with { Outcome = ended.Outcome with { Kind = AttemptOutcomeKind.Stopped } };
+        if (CancellationWins(cells, task, attempt))
+            ended = ended with { Outcome = ended.Outcome with { Kind = AttemptOutcomeKind.Stopped } };
         if (ended.IsLate || cells.HasImpossibleStatus(task)) return true;
         AttemptTails.Keep(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
@@ -94,9 +95,14 @@ internal sealed class AttemptCommits(
 
     private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);
 
-    private static bool CancellationWins(WorkflowCells cells, TaskDefinition task) =>
-        cells is { Phase: WorkflowPhase.Cancelling, Cause: StopCause.Cancelled } && cells.Run!.Stops(task)
-        && task.Arguments.ContainsKey(Jobs.CancellationWinsArgument);
+    // A cancellation applies until the next manual retry. The attempt's generation can reveal a retry that this node hasn't received.
+    private static bool CancellationWins(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
+    {
+        var isCancelled = cells is { Phase: WorkflowPhase.Cancelling, Cause: StopCause.Cancelled } && cells.Run!.Stops(task);
+        if (!(isCancelled || cells.HasRetries) || !task.Arguments.ContainsKey(Jobs.CancellationWinsArgument)) return false;
+        var generation = cells.StatusOf(task.Index)?.Generation ?? 0;
+        return attempt.Generation < generation || (attempt.Generation == generation && isCancelled);
+    }
 
     // When a worker reconnects to another node, its former node reports the attempts as stopped although they still run.
     private static bool HasMovedOn(NodeId executor, AttemptId attempt, TaskStatus? status) =>

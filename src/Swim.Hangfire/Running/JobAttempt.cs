@@ -161,7 +161,9 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
         try
         {
             var run = _storage.Cluster.Client.GetAsync(_task.WorkflowId, _task.Namespace, cancel: timeout.Token).Block();
-            return run.State is V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled;
+            // A node that has missed a requeue still reports the earlier deletion.
+            return run is { State: V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled, Tasks: [.., var task] }
+                && task.Generation >= _run.Generation;
         }
         catch (Exception error) when (error is SwimException or OperationCanceledException or ObjectDisposedException)
         {
