@@ -92,6 +92,24 @@ public sealed class FaultEvidenceTests
     }
 
     [Fact]
+    public void Separate_outages_do_not_add_up()
+    {
+        Isolate();
+        _cluster.Heal();
+        Run(30);
+        var secondStart = _cluster.Elapsed;
+        Isolate();
+        Run(10);
+
+        Assert.InRange(LongestOutageSeconds(TimeSpan.Zero, _cluster.Elapsed), 39, 41);
+        Assert.InRange(LongestOutageSeconds(TimeSpan.Zero, secondStart), 29, 31);
+        Assert.Equal(5, LongestOutageSeconds(secondStart + TimeSpan.FromSeconds(10), secondStart + TimeSpan.FromSeconds(15)));
+        Assert.Equal(0, LongestOutageSeconds(secondStart - TimeSpan.FromSeconds(10), secondStart - TimeSpan.FromSeconds(5)));
+
+        double LongestOutageSeconds(TimeSpan from, TimeSpan to) => Evidence.Disruptions.LongestOutage(0, from, to).TotalSeconds;
+    }
+
+    [Fact]
     public void A_delete_request_counts_only_for_a_finished_run()
     {
         var (finished, open) = (Submit(), Submit(delaySeconds: 60));

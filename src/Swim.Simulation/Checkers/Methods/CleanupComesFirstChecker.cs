@@ -32,7 +32,8 @@ internal sealed class CleanupComesFirstChecker(MethodLedger ledger) : MethodChec
         return isLate && Ledger.Cluster.Excuses.Use(Excuse.ResultOutlastedLease, made.Run) ? null : violation;
     }
 
-    // True if the step was cancelled only after a fault had kept its own worker or executor unreachable for a whole lease.
+    // True if the step was cancelled only after its lease had expired during a fault, or its executor had had an outage of a whole lease.
+    // The evidence is coarse: it doesn't say which worker a fault hit, and a cut link to any other node counts as an outage.
     private bool WasGivenUp(SimAttempt attempt)
     {
         var evidence = Ledger.Cluster.Evidence;
