@@ -17,7 +17,7 @@ internal static class Jobs
     /// <summary>The member with a string that lists show in place of the arguments.</summary>
     public const string CallMember = "swim-call";
 
-    /// <summary>The argument of a task whose success or failure is discarded once its workflow has been cancelled or retried.</summary>
+    /// <summary>The argument that makes a cancellation or a manual retry discard the outcomes of the task's earlier attempts.</summary>
     public const string CancellationWinsArgument = "swim-cancellation-wins";
 
     /// <summary>How a checkpoint begins that the API may return. Other checkpoints can contain secrets.</summary>
