@@ -43,6 +43,21 @@ public sealed class MeasuredTests
     }
 
     [Fact]
+    public async Task A_node_that_has_had_no_work_reports_empty_task_histograms()
+    {
+        await using var cluster = await TestCluster.StartAsync(1);
+        using var http = new HttpClient();
+
+        var sums = await SumsAsync(http, cluster);
+
+        const string OfHandlers = "outcome=\"Succeeded\",tool=\"other\"";
+        Assert.Equal(0, sums["swim_task_queue_seconds_count"]);
+        Assert.Equal(0, sums["swim_task_queue_seconds_bucket{le=\"+Inf\"}"]);
+        Assert.Equal(0, sums[$"swim_task_run_seconds_count{{{OfHandlers}}}"]);
+        Assert.Equal(0, sums[$"swim_task_run_seconds_bucket{{{OfHandlers},le=\"+Inf\"}}"]);
+    }
+
+    [Fact]
     public async Task Probes_are_measured_while_all_is_well()
     {
         await using var cluster = await TestCluster.StartAsync(2);

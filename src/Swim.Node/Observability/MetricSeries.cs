@@ -24,20 +24,18 @@ internal sealed class MetricSeries(Instrument instrument)
     /// <summary>Takes in one measurement.</summary>
     public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
-        Invariant.Holds(labels.Length <= LabelsMax, "a metric has two labels at most");
-        var key = (ValueOf(labels, 0), ValueOf(labels, 1));
         lock (_gate)
         {
-            if (!_cells.TryGetValue(key, out var cells))
-            {
-                if (_cells.Count >= SeriesMax) return;
-                // Of a histogram: a count for each bound, then the count of all, then their sum.
-                _cells[key] = _texts[TextOf(labels)] = cells = new double[_isHistogram ? Bounds.Length + 2 : 1];
-            }
-
+            if (GetOrAdd(labels) is not { } cells) return;
             if (_isHistogram) Observe(cells, value);
             else cells[0] = _isSum ? cells[0] + value : value;
         }
+    }
+
+    /// <summary>Adds the series with these labels, unless it exists, without recording a measurement.</summary>
+    public void AddEmpty(ReadOnlySpan<KeyValuePair<string, object?>> labels)
+    {
+        lock (_gate) GetOrAdd(labels);
     }
 
     /// <summary>Forgets what an observable instrument told last time, so that a value it no longer tells is not told again.</summary>
@@ -67,6 +65,17 @@ internal sealed class MetricSeries(Instrument instrument)
 
     private string Kind => _isHistogram ? "histogram"
         : _isSum || instrument.GetType().GetGenericTypeDefinition() == typeof(ObservableCounter<>) ? "counter" : "gauge";
+
+    /// <summary>Returns null if the series is new and the instrument already has <see cref="SeriesMax"/>. Call it under the lock.</summary>
+    private double[]? GetOrAdd(ReadOnlySpan<KeyValuePair<string, object?>> labels)
+    {
+        Invariant.Holds(labels.Length <= LabelsMax, "a metric has two labels at most");
+        var key = (ValueOf(labels, 0), ValueOf(labels, 1));
+        if (_cells.TryGetValue(key, out var cells)) return cells;
+        if (_cells.Count >= SeriesMax) return null;
+        // Of a histogram: a count for each bound, then the count of all, then their sum.
+        return _cells[key] = _texts[TextOf(labels)] = new double[_isHistogram ? Bounds.Length + 2 : 1];
+    }
 
     private static string ValueOf(ReadOnlySpan<KeyValuePair<string, object?>> labels, int index) =>
         index < labels.Length ? labels[index].Value?.ToString() ?? "" : "";

@@ -32,6 +32,13 @@ internal sealed class PrometheusScrape : IDisposable
         _listener.Start();
     }
 
+    /// <summary>Reports a series of a histogram before its first observation. Recording a zero would count as an observation.</summary>
+    public void AddEmpty(Histogram<double> histogram, params ReadOnlySpan<KeyValuePair<string, object?>> labels)
+    {
+        // No instrument is published in an application that has turned off .NET metrics.
+        lock (_gate) _metrics.GetValueOrDefault(histogram.Name)?.AddEmpty(labels);
+    }
+
     /// <summary>All series, sorted by name. One scrape at a time: the observable instruments tell theirs in between.</summary>
     public string Write()
     {

@@ -44,6 +44,13 @@ internal sealed class TaskMetrics(Meter meter)
         foreach (var counter in new[] { _claims, _retries, _lost, _stolen, _preempted, _flips, _started }) counter.Add(0);
     }
 
+    /// <summary>Without these series, the metrics that a node reports would depend on where the ring placed the first workflows.</summary>
+    public void AddEmptyHistograms(PrometheusScrape scrape)
+    {
+        scrape.AddEmpty(_queue);
+        scrape.AddEmpty(_run, NodeMetrics.Label("outcome", nameof(AttemptOutcomeKind.Succeeded)), NodeMetrics.Label("tool", OtherTool));
+    }
+
     /// <summary>A command was answered; null when the node had too much to do.</summary>
     public void Answered(Reply? reply, TimeSpan took)
     {

@@ -76,6 +76,23 @@ public sealed class PrometheusScrapeTests : IDisposable
     }
 
     [Fact]
+    public void The_first_observation_adds_to_the_empty_series_of_its_histogram()
+    {
+        _metrics.Tasks.AddEmptyHistograms(_scrape);
+
+        _metrics.Tasks.On(new TaskClaimed(new WorkflowId(1, 2), "a", 1, new NodeId(3), TimeSpan.FromSeconds(2)));
+        _metrics.Tasks.Ended("mail:send", AttemptOutcomeKind.Succeeded, TimeSpan.FromSeconds(3));
+
+        string[] expected =
+        [
+            "swim_task_queue_seconds_count 1",
+            "swim_task_run_seconds_count{outcome=\"Succeeded\",tool=\"other\"} 1",
+        ];
+        var counts = Lines.Where(static line => line.Contains("_seconds_count", StringComparison.Ordinal));
+        Assert.Equal(expected, counts);
+    }
+
+    [Fact]
     public void Faults_of_connections_are_no_events()
     {
         _counters.Add(ConnectionFaults.Prefix + "reset");

@@ -21,6 +21,7 @@ internal sealed class MetricsPage : IDisposable
         ProcessGauges.AddTo(metrics.Meter);
         _scrape = new PrometheusScrape(metrics.Meter);
         metrics.BeginAtZero();
+        metrics.Tasks.AddEmptyHistograms(_scrape);
     }
 
     public HttpRoute Route => new(
