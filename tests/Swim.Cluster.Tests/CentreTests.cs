@@ -33,8 +33,10 @@ public sealed class CentreTests
             mode = to;
             await cluster.StopNodeAsync(3);
             await cluster.StartNodeAsync(3);
+            // The ring comes first: while n3 copies its buckets, it may plan any number of them on the previous ring.
+            var hasCentre = to != OrchestratorMode.Decentralized;
+            await TestCluster.UntilAsync($"the ring is that of {to}", async () => ((await client.RingAsync()).Centre.Length > 0) == hasCentre);
             await UntilPlansAsync(least, most);
-            Assert.Equal(to != OrchestratorMode.Decentralized, (await client.RingAsync()).Centre.Length > 0);
         }
 
         Task UntilPlansAsync(int least, int most) => TestCluster.UntilAsync($"n3 plans {least} to {most} buckets", async () =>

@@ -74,6 +74,7 @@ public sealed class ClusterTests
     public async Task The_same_key_gives_the_same_workflow_from_any_node()
     {
         await using var cluster = await TestCluster.StartAsync(3);
+        await cluster.UntilPlannersAreStableAsync();
         using var first = cluster.Client(0);
         using var last = cluster.Client(2);
         var submitted = await first.SubmitAsync(Submission(Diamond, "order-17"));

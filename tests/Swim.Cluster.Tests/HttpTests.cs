@@ -15,6 +15,7 @@ public sealed partial class HttpTests
     public async Task What_one_node_took_the_others_show_list_and_cancel()
     {
         await using var cluster = await TestCluster.StartAsync(3);
+        await cluster.UntilPlannersAreStableAsync();
         using var http = new HttpClient();
         var id = await SubmitAsync(http, cluster[0].HttpPort, Chain.Replace("3000", "60000", StringComparison.Ordinal));
         var listed = await http.GetStringAsync(Url(cluster[1].HttpPort, $"?id_prefix={id[..8]}"));

@@ -28,6 +28,7 @@ public sealed class HttpToolClusterTests
             return context.Response.WriteAsync("here");
         });
         await using var cluster = await TestCluster.StartAsync(3, static (_, options) => options with { HttpAllow = [IPNetwork.Parse("127.0.0.0/8")] });
+        await cluster.UntilPlannersAreStableAsync();
         using var client = cluster.Client(1);
         Assert.All((await client.MembersAsync()).Members, static member => Assert.Contains("http", member.Capabilities));
         var run = await client.RunAsync(Get(server.Urls.Single(), "retry: { max_attempts: 2, backoff_ms: 1 }"));

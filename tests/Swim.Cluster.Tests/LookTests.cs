@@ -48,7 +48,7 @@ public sealed class LookTests
         using var first = cluster.Client(0);
         var id = (await first.SubmitAsync(new SubmitWorkflowRequest { Document = "name: x\ntasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]" })).WorkflowId;
         var seen = new List<GetRingResponse>();
-        await TestCluster.UntilAsync("every node has the ring of all and knows that of the others", async () =>
+        await TestCluster.UntilAsync("every node reports the same ring, and each bucket is planned by its first owner", async () =>
         {
             seen.Clear();
             for (var node = 0; node < 4; node++)
@@ -59,13 +59,15 @@ public sealed class LookTests
                 foreach (var member in seen[^1].Members) member.RttUs = 0;
             }
 
-            return seen.All(static ring => ring is { Changing: false, Members.Count: 4, OnOtherRings.Count: 0 });
+            // While a node copies its buckets, other owners plan them, and the nodes learn of that at different times.
+            return seen.All(seen[0].Equals)
+                && seen[0] is { Changing: false, Members.Count: 4, OnOtherRings.Count: 0 }
+                && seen[0].Members.All(static member => member.BucketsPlanned == member.BucketsFirst)
+                && seen[0].ActingOwners.Equals(seen[0].HomeOwners);
         });
-        Assert.All(seen, ring => Assert.Equal(seen[0], ring));
         var ring = seen[0];
         Assert.Equal((4096, 4096 * R, 4096), (ring.Members.Sum(static member => member.BucketsFirst), ring.Members.Sum(static member => member.BucketsHeld), ring.Members.Sum(static member => member.BucketsPlanned)));
         Assert.Equal(R, ring.HomeOwners.Distinct().Count());
-        Assert.Equal(ring.HomeOwners, ring.ActingOwners);
         Assert.Equal(-1, (await first.RingAsync()).Bucket);
         Assert.Equal(StatusCode.InvalidArgument, (await Assert.ThrowsAsync<SwimException>(() => first.RingAsync("xyz"))).Status);
     }

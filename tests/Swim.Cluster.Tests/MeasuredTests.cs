@@ -19,6 +19,7 @@ public sealed class MeasuredTests
     public async Task Workflows_are_counted_once_in_a_cluster()
     {
         await using var cluster = await TestCluster.StartAsync(3);
+        await cluster.UntilPlannersAreStableAsync();
         using var http = new HttpClient();
         using var client = cluster.Client(0);
         for (var i = 0; i < Runs; i++) Assert.Equal(WorkflowState.Partial, (await client.RunAsync(new SubmitWorkflowRequest { Document = Document, Format = "json" })).State);

@@ -15,6 +15,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public NodeHost this[int node] => _nodes[node];
 
+    public IReadOnlyCollection<NodeHost> RunningNodes => _nodes.Values;
+
     /// <summary>Options of node i beside those every node has.</summary>
     public Func<int, NodeOptions, NodeOptions> Configure { get; init; } = static (_, options) => options;
 

@@ -28,6 +28,7 @@ public sealed class WatchTests
     public async Task A_follower_sees_every_task_begin_and_end_in_order_from_any_node(int nodes)
     {
         await using var cluster = await TestCluster.StartAsync(nodes);
+        await cluster.UntilPlannersAreStableAsync();
         using var submitter = cluster.Client(0);
         // A watch merges changes, so task b must run long enough for a delayed follower to see it.
         var document = Chain.Document.Replace("ms: 400, value: 2", "ms: 5000, value: 2", StringComparison.Ordinal);
