@@ -79,6 +79,8 @@ public sealed class PrometheusScrapeTests : IDisposable
     public void The_first_observation_adds_to_the_empty_series_of_its_histogram()
     {
         _metrics.Tasks.AddEmptyHistograms(_scrape);
+        Assert.Contains("swim_task_queue_seconds_count 0", Lines);
+        Assert.Contains("swim_task_run_seconds_count{outcome=\"Succeeded\",tool=\"other\"} 0", Lines);
 
         _metrics.Tasks.On(new TaskClaimed(new WorkflowId(1, 2), "a", 1, new NodeId(3), TimeSpan.FromSeconds(2)));
         _metrics.Tasks.Ended("mail:send", AttemptOutcomeKind.Succeeded, TimeSpan.FromSeconds(3));
