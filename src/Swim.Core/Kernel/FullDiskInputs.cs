@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Kernel;
 
@@ -49,6 +50,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
             new Origin(from, asked.Request).Answer(_call, refusal);
         else if (message is Forward or ForwardAnswer or ListUnderWay) parts.Commands.OnMessage(from, message);
         else if (message is ClockAsk ask) _replicator.Clock.OnAsk(from, ask);
+        else if (message is BucketsLacked lacked) _replicator.OnLackedWhileDiskIsFull(from, lacked);
     }
 
     public void OnCommand(Now now, long commandId, Command command, Outbox outbox)

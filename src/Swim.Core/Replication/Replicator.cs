@@ -111,6 +111,9 @@ internal sealed class Replicator
     /// <summary>The placement with what members have said of their clocks, disks and buckets.</summary>
     public Placement Adjust(Placement placement) => placement.WithOff(Clock.Off).WithLacking(_lacked.All);
 
+    /// <summary>Records an announcement that arrives while the disk is full. It takes effect with the next placement.</summary>
+    public void OnLackedWhileDiskIsFull(NodeId from, BucketsLacked lacked) => _lacked.OnTold(from, lacked.Buckets);
+
     /// <summary>
     /// Some cells of the bucket are lost. This node copies it as a new owner would, and refuses nothing there as too old.
     /// </summary>
@@ -138,6 +141,7 @@ internal sealed class Replicator
         // Until it has exchanged state with somebody it is as if it had just started, whomever it hears of next.
         var begins = previous is null || (!Readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
         var awaited = begins ? placement.LivePeers.ToList() : returned;
+        _lacked.Retract(awaited.Union(strangers));
         if (previous is null) Start(isAlone: awaited.Count == 0);
         else Origins.OnPlacement(previous);
         Readiness.Await(awaited);

@@ -63,6 +63,7 @@ internal sealed class PoolCluster : IAsyncDisposable
         cluster.Nodes = await TestCluster.StartAsync(2, (node, options) => node == 1 ? options : use(
             options with { LogTo = [cluster._log], LogLevel = LogLevel.Information },
             Path.Combine(cluster._folder.FullName, "file.yaml")));
+        await cluster.Nodes.UntilPlannersAreStableAsync();
         cluster.Client = cluster.Nodes.Client(1);
         return cluster;
     }

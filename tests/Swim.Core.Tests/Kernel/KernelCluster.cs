@@ -277,6 +277,14 @@ internal sealed partial class KernelCluster
         Drain(id);
     }
 
+    /// <summary>Tells a node that its disk is full, or has space again.</summary>
+    public void SetDiskFull(int node, bool isFull)
+    {
+        var id = new NodeId((ulong)node);
+        _kernels[id].OnDiskFull(NowOf(id), isFull);
+        Drain(id);
+    }
+
     /// <summary>What a core that starts with a node's log tells its membership of the removed.</summary>
     public IReadOnlyList<Removal> RecoverAnew(int node)
     {

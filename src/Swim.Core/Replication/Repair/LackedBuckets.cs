@@ -24,7 +24,7 @@ internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
 
-    // This node goes by its own word a little later than the others, so that two do not plan at once.
+    // So that two nodes don't plan at once, this node gives a bucket up immediately, but waits this long to take it back.
     private static readonly TimeSpan OwnDelay = TimeSpan.FromMilliseconds(300);
 
     private readonly SortedDictionary<NodeId, long> _untilTicks = [];
@@ -47,10 +47,18 @@ internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
         return true;
     }
 
+    /// <summary>
+    /// Retracts what this node may have announced before a restart. Call it before opening an exchange with these peers, so that they have
+    /// stopped planning its buckets when they answer.
+    /// </summary>
+    public void Retract(IEnumerable<NodeId> peers)
+    {
+        if (call.Settings.Sealing is not null && !_hasTold) Send(peers, new BucketsLacked(new BucketSet()));
+    }
+
     /// <summary>Time has passed. True where <see cref="All"/> has changed.</summary>
     public bool Tend()
     {
-        if (call.Settings.Sealing is not null) Tell();
         var hasChanged = false;
         if (_own is var (buckets, dueTicks) && dueTicks <= call.Now.Ticks)
         {
@@ -58,26 +66,41 @@ internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
             _own = null;
         }
 
+        if (call.Settings.Sealing is not null) hasChanged |= Tell();
         if (_untilTicks.Count == 0) return hasChanged;
         foreach (var (member, _) in _untilTicks.Where(one => one.Value <= call.Now.Ticks).ToList())
             hasChanged |= OnTold(member, new BucketSet());
         return hasChanged;
     }
 
-    private void Tell()
+    /// <summary>Announces the missing buckets if that is due. Returns true if <see cref="All"/> has changed.</summary>
+    private bool Tell()
     {
         if (initialSync.Count == 0 && !_hasTold)
         {
             _tellTicks = null;
-            return;
+            return false;
         }
 
-        if (call.Now.Ticks < (_tellTicks ??= call.Now.After(Period))) return;
+        if (call.Now.Ticks < (_tellTicks ??= call.Now.After(Period))) return false;
         var lacked = new BucketsLacked(initialSync.UnderWay);
-        foreach (var peer in call.Placement.LivePeers.Where(peer => call.Placement.LevelOf(peer) >= BucketsLacked.Level))
-            call.Send(peer, lacked);
+        Send(call.Placement.LivePeers, lacked);
         _tellTicks = call.Now.After(Period);
         _own = (lacked.Buckets, call.Now.After(OwnDelay));
         _hasTold = !lacked.Buckets.IsEmpty;
+        return GiveUp(lacked.Buckets);
+    }
+
+    private void Send(IEnumerable<NodeId> peers, BucketsLacked lacked)
+    {
+        foreach (var peer in peers.Where(peer => call.Placement.LevelOf(peer) >= BucketsLacked.Level)) call.Send(peer, lacked);
+    }
+
+    /// <summary>Adds buckets to those that this node doesn't plan, even if their copy completes a moment later.</summary>
+    private bool GiveUp(BucketSet buckets)
+    {
+        var givenUp = All.GetValueOrDefault(call.Self)?.Clone() ?? new BucketSet();
+        foreach (var bucket in buckets.Members) givenUp.Add(bucket);
+        return OnTold(call.Self, givenUp);
     }
 }
