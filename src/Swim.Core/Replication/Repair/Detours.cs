@@ -20,8 +20,8 @@ internal sealed class Detours
     public long? InVainAtBytes { get; set; }
 
     /// <summary>
-    /// Begins a detour for the largest of the trees that lacks a workflow beyond <paramref name="last"/>. False where none does, or where
-    /// the other trees take <paramref name="othersBytesMax"/>.
+    /// Begins a detour for the largest of the trees with a workflow beyond <paramref name="last"/> that no detour has fetched. False if
+    /// there is none, or if the other trees take <paramref name="othersBytesMax"/>.
     /// </summary>
     public bool TryBegin(Bucket bucket, IReadOnlyList<WorkflowCells> copied, WorkflowId last, long othersBytesMax)
     {
@@ -30,7 +30,8 @@ internal sealed class Detours
         foreach (var tree in copied.GroupBy(static cells => cells.RootId).Where(tree => tree.Key != unfinished).OrderByDescending(BytesOf))
         {
             if (allBytes - BytesOf(tree) >= othersBytesMax) return false;
-            var lacked = RelativesOf(tree, bucket).Where(id => id > last && bucket.Find(id) is null && !_fetched.Contains(id));
+            // A relative that is already here may be incomplete, because a restart can interrupt its detour.
+            var lacked = RelativesOf(tree, bucket).Where(id => id > last && !_fetched.Contains(id));
             // No kind of cell has the number 0.
             After = lacked.Select(static id => (CellKey?)new CellKey(id, 0, default)).FirstOrDefault();
             if (After is not null) return true;
