@@ -34,6 +34,8 @@ public sealed class SmallMemoryTests
         for (var life = 0; life < 4; life++)
         {
             Load(cluster, Large, seconds: 4 + life);
+            // The node is full only briefly between checkpoints, so the crash waits for such a moment.
+            for (var step = 0; step < 1_000 && !IsFull(cluster.Nodes[^1]); step++) Load(cluster, Large, seconds: 0.01);
             cluster.Nodes[^1].Crash(losesPower: false);
             cluster.Nodes[^1].Start();
             heldAtStart.Add(cluster.Nodes[^1].Replica!.HeldBytes);
@@ -75,6 +77,10 @@ public sealed class SmallMemoryTests
         world.Settings = static drawn => drawn with { MemoryBytes = Shares.Bytes };
         world.LogSizes = new();
     });
+
+    /// <summary>Also counts the sealed workflows that a restart would load again.</summary>
+    private static bool IsFull(SimNode node) =>
+        node.Replica!.FindInMemory(Buckets.System)?.Commons.Use is { } use && use.Held + use.Freed >= Shares.RefusesAt;
 
     private void Load(SealingCluster cluster, string json, double seconds)
     {
