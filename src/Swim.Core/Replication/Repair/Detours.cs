@@ -48,7 +48,7 @@ internal sealed class Detours
         if (After is null) _fetched.Add(after.Workflow);
     }
 
-    /// <summary>The rest of its workflow comes with the ordinary pages.</summary>
+    /// <summary>Abandons the current detour. The rest of its workflow comes with the ordinary pages or a later detour.</summary>
     public void GiveUp() => After = null;
 
     /// <summary>What is to be merged of a page. What was fetched is left out of ordinary ones, or they would wait for its pack.</summary>
