@@ -13,7 +13,8 @@ namespace Swim.Core.Api;
 /// Takes in the commands that write the system bucket, on one of its home owners or, where those are down, on a stand-in: the removal of
 /// a member, another language level, and the like. Answers once the write is on two disks, or after a while with what was reached.
 /// </summary>
-internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, CopiedPeers copied)
+internal sealed class SystemHandler(
+    ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, CopiedPeers copied, Readiness readiness)
 {
     private readonly List<Wait> _waits = [];
 
@@ -104,6 +105,8 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
     {
         if (NotOwner is { } refusal) return refusal;
         var wasPaused = store.System.Pause.IsOn;
+        // A node that has just joined may not know about the pause yet, so it leaves the answer to another owner.
+        if (!wasPaused && readiness.IsCatchingUp) return OwnerRefusals.NotYet;
         if (wasPaused) writes.WriteSystem(ClusterPause.Key, ClusterPause.Encode(isOn: false));
         if (store.Find(Buckets.System)?.Find(SystemCells.Id) is null) return new ClusterResumed(WasPaused: false, AckLevel.All);
         return Await(asker, level => new ClusterResumed(wasPaused, level));
