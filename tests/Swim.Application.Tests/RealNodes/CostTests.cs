@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
 using Swim.Cluster.Tests.OwnCode;
@@ -11,14 +12,14 @@ public sealed class Alone;
 
 /// <summary>
 /// What one job costs, in counts that do not depend on the machine: jobs run one after another, and the cheapest quarter of the rounds has
-/// none of the work that comes with time. Each limit has some slack. Raise one only with the figures of <c>scripts/bench.sh peers</c>.
+/// little of the periodic work. Each limit has some slack. Raise one only with the figures of <c>scripts/bench.sh peers</c>.
 /// </summary>
 [Collection(nameof(CostTests))]
 [Trait("Speed", "Slow")]
 public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTrackingPause>
 {
     private const string Job = """{"tasks":[{"id":"a","tool":"cost:noop"}]}""";
-    private const int Rounds = 60, JobsOfRound = 5;
+    private const int Rounds = 60, JobsOfRound = 5, IdleSamples = 4;
 
     private long _records;
     private long _messages;
@@ -35,17 +36,20 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
             while (apps.Count < nodes) apps.Add(await TestApp.NodeAsync(AddHandler, null, [.. apps.Take(1).Select(SeedOf)]));
             using var patience = new CancellationTokenSource(TestApp.Patience);
             while ((await apps[0].Client.WorkersAsync(cancel: patience.Token)).Groups.Count < nodes) await Task.Delay(100);
-            var rounds = new List<Cost>();
+            var rounds = new List<(Cost Cost, TimeSpan Duration)>();
 
             while (rounds.Count < Rounds) rounds.Add(await RunRoundAsync(apps[0].Client));
 
+            // Nodes also allocate while idle. On a busy machine, every round lasts long enough to include some of that.
+            var idleRate = await IdleBytesPerSecondAsync();
+            var costs = rounds.ConvertAll(round => round.Cost with { Bytes = round.Cost.Bytes - (idleRate * round.Duration.TotalSeconds) });
             var usual = new Cost(Of(static one => one.Records), Of(static one => one.Messages), Of(static one => one.Bytes));
-            output.WriteLine($"{usual}");
+            output.WriteLine($"{usual}, after subtracting {idleRate:F0} bytes per second");
             Assert.InRange(usual.Records, 1, recordsMax);
             Assert.InRange(usual.Messages, nodes - 1, messagesMax);
             Assert.InRange(usual.Bytes, 1_000, bytesMax);
 
-            double Of(Func<Cost, double> count) => rounds.Select(count).Order().ElementAt(Rounds / 4) / JobsOfRound;
+            double Of(Func<Cost, double> count) => costs.Select(count).Order().ElementAt(Rounds / 4) / JobsOfRound;
         }
         finally
         {
@@ -110,17 +114,33 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
         return costs.Order().ElementAt(costs.Count / 4);
     }
 
+    private static async Task<double> IdleBytesPerSecondAsync()
+    {
+        var rates = new List<double>();
+        while (rates.Count < IdleSamples)
+        {
+            var (start, bytes) = (Stopwatch.GetTimestamp(), GC.GetTotalAllocatedBytes(true));
+            await Task.Delay(TimeSpan.FromMilliseconds(500));
+            rates.Add((GC.GetTotalAllocatedBytes(true) - bytes) / Stopwatch.GetElapsedTime(start).TotalSeconds);
+        }
+
+        return rates.Min();
+    }
+
     private static void AddHandler(SwimBuilder swim) => swim.AddTask("cost:noop", static () => Task.FromResult(1));
 
     private static string SeedOf(TestApp app) =>
         $"Swim:Node:Seeds={app.Web.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]}";
 
-    private async Task<Cost> RunRoundAsync(SwimClient client)
+    private async Task<(Cost Cost, TimeSpan Duration)> RunRoundAsync(SwimClient client)
     {
+        var start = Stopwatch.GetTimestamp();
         var (records, messages, bytes) = (Volatile.Read(ref _records), Volatile.Read(ref _messages), GC.GetTotalAllocatedBytes(true));
         for (var job = 0; job < JobsOfRound; job++)
             Assert.Equal(WorkflowState.Succeeded, (await client.RunAsync(new() { Document = Job, InputJson = $"{job}" })).State);
-        return new(Volatile.Read(ref _records) - records, Volatile.Read(ref _messages) - messages, GC.GetTotalAllocatedBytes(true) - bytes);
+        var allocated = GC.GetTotalAllocatedBytes(true) - bytes;
+        var cost = new Cost(Volatile.Read(ref _records) - records, Volatile.Read(ref _messages) - messages, allocated);
+        return (cost, Stopwatch.GetElapsedTime(start));
     }
 
     private MeterListener Listen()
