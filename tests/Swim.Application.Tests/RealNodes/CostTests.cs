@@ -25,8 +25,8 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
     private long _messages;
 
     [Theory]
-    [InlineData(1, 2.2, 0, 37_000)]
-    [InlineData(3, 6.6, 12, 95_000)]
+    [InlineData(1, 2.2, 0, 36_800)]
+    [InlineData(3, 6.6, 12, 93_000)]
     public async Task A_job_costs_no_more_than_it_did(int nodes, double recordsMax, double messagesMax, int bytesMax)
     {
         using var listener = Listen();
