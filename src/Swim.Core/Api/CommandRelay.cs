@@ -64,7 +64,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     {
         if (!_relays.TryGetValue(answer.Request, out var relay)) return;
         relay.OnAnswered(from, answer.Reply);
-        if (MayBeOutdated(relay, answer.Reply)) relay.AwaitOverdue((Refused)answer.Reply);
+        if (UpdatePauseSearch(relay, from, answer.Reply) is { } search) Continue(relay, search);
+        else if (MayBeOutdated(relay, answer.Reply)) relay.AwaitOverdue((Refused)answer.Reply);
         else if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
         else if (CountNotFound(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
         else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
@@ -78,7 +79,9 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         foreach (var relay in _relays.Values.OrderBy(static relay => relay.Request).ToList())
         {
             var timeout = call.Settings.CommandTimeout + relay.Command.OwnTime + relay.Command.TransferTime;
-            if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, (relay.Command.IsRead ? relay.Denial : null) ?? Unreachable);
+            if (relay.PauseSearch is { } search) Continue(relay, search);
+            else if (call.Now.Since(relay.BegunTicks) >= timeout)
+                Finish(relay, (relay.Command.IsRead ? relay.Denial : null) ?? Unreachable);
             else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
             else if (call.Now.Since(relay.AskedTicks) >= ReplyTimeout(relay) || AwaitsDownOwner(relay)) AskNext(relay);
         }
@@ -86,6 +89,21 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected or JournalAgreement.NoQuorum }
             or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
+
+    // The first "not paused" starts the search, which then receives all further answers.
+    private PauseSearch? UpdatePauseSearch(Relay relay, NodeId from, Reply reply)
+    {
+        if (relay.Command is not ResumeClusterCommand) return null;
+        if (reply is ClusterResumed { WasPaused: false } notPaused) relay.PauseSearch ??= new PauseSearch(call, relay, from, notPaused);
+        relay.PauseSearch?.OnAnswer(from, reply);
+        return relay.PauseSearch;
+    }
+
+    private void Continue(Relay relay, PauseSearch search)
+    {
+        if (search.IsFinished) Finish(relay, search.Reply);
+        else search.SendIfDue();
+    }
 
     // The key may have been used again, which an owner that has yet to answer would know.
     private bool MayBeOutdated(Relay relay, Reply reply) =>

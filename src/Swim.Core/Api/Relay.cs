@@ -35,6 +35,9 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
     /// <summary>The provisional "not found" reply. It becomes final unless another owner in this round has the workflow.</summary>
     public Refused? Denial { get; set; }
 
+    /// <summary>Set once an owner has answered a resume with "not paused". From then on, the search decides the reply.</summary>
+    public PauseSearch? PauseSearch { get; set; }
+
     /// <summary>True once the owner that was asked last has answered.</summary>
     public bool IsAnswered { get; set; }
 

@@ -13,8 +13,7 @@ namespace Swim.Core.Api;
 /// Takes in the commands that write the system bucket, on one of its home owners or, where those are down, on a stand-in: the removal of
 /// a member, another language level, and the like. Answers once the write is on two disks, or after a while with what was reached.
 /// </summary>
-internal sealed class SystemHandler(
-    ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, CopiedPeers copied, Readiness readiness)
+internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, CopiedPeers copied)
 {
     private readonly List<Wait> _waits = [];
 
@@ -100,13 +99,13 @@ internal sealed class SystemHandler(
         return new VotesCounted(Election.Count(store, call.Placement));
     }
 
-    /// <summary>Ends the pause of a restored cluster.</summary>
+    /// <summary>Ends the pause of a restored cluster. A paused member needn't be an owner for this: see <see cref="PauseSearch"/>.</summary>
     public Reply? Resume(Origin asker)
     {
-        if (NotOwner is { } refusal) return refusal;
+        // A repeated request would find the pause already ended, and contradict the reply that is waiting for acknowledgments.
+        if (_waits.Exists(wait => wait.Asker == asker)) return null;
         var wasPaused = store.System.Pause.IsOn;
-        // A node that has just joined may not know about the pause yet, so it leaves the answer to another owner.
-        if (!wasPaused && readiness.IsCatchingUp) return OwnerRefusals.NotYet;
+        if (!wasPaused && NotOwner is { } refusal) return refusal;
         if (wasPaused) writes.WriteSystem(ClusterPause.Key, ClusterPause.Encode(isOn: false));
         if (store.Find(Buckets.System)?.Find(SystemCells.Id) is null) return new ClusterResumed(WasPaused: false, AckLevel.All);
         return Await(asker, level => new ClusterResumed(wasPaused, level));

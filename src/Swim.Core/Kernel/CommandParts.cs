@@ -41,7 +41,7 @@ internal sealed class CommandParts
         Keys = new KeyCalls(
             call, store, writes, parts.Planner.Keys, parts.Duties, _submitWaits, replicator.Cap, keyHistory, replicator.Readiness.Clock);
         Accounts = new NamespaceAccounts(call, store);
-        System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied, replicator.Readiness);
+        System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, Relay.AskForPart);
         ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _submitWaits, Relay, parts.Duties);
         Backups = new BackupServer(call, store, replicator);

@@ -14,9 +14,6 @@ internal sealed class Readiness(ReplicaCall call)
     public static readonly TimeSpan SlowMemberPatience = TimeSpan.FromMinutes(1);
 
     private readonly SortedSet<NodeId> _awaited = [];
-
-    // The members whose exchange is still unfinished after the wait for them has run out.
-    private readonly SortedSet<NodeId> _overdue = [];
     private long _deadline;
     private bool _started;
     private bool _hasMissed;
@@ -36,9 +33,6 @@ internal sealed class Readiness(ReplicaCall call)
 
     /// <summary>True if a member that seems to be down may still be found. It may have finished work that looks open here.</summary>
     public bool AwaitsMissingPeer => IsSearchingForPeers && call.Placement.OtherHolders.Any(call.Placement.IsDown);
-
-    /// <summary>True if this node has stopped waiting for a live member, but may still lack what that member holds.</summary>
-    public bool IsCatchingUp => !_overdue.All(call.Placement.IsDown);
 
     private bool HasExchangedAll => _started && _awaited.Count == 0;
 
@@ -92,7 +86,6 @@ internal sealed class Readiness(ReplicaCall call)
     {
         if (isDown) Miss();
         else HasExchanged = true;
-        _overdue.Remove(peer);
         return _awaited.Remove(peer) && _awaited.Count == 0;
     }
 
@@ -100,7 +93,6 @@ internal sealed class Readiness(ReplicaCall call)
     public bool Expire()
     {
         if (_awaited.Count == 0 || call.Now.Ticks < _deadline) return false;
-        _overdue.UnionWith(_awaited);
         _awaited.Clear();
         Miss();
         return true;

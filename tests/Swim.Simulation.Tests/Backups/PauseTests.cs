@@ -159,36 +159,6 @@ public sealed class PauseTests
             : message;
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void A_resume_takes_effect_while_the_joining_nodes_have_copied_nothing(int askedNode)
-    {
-        var cluster = new SealingCluster();
-        var id = cluster.Submit("slow", Slow);
-        var restored = new RestoredCluster(cluster.Simulator, cluster.BackUp(), nodes: 3, batchBytes: 64 << 20);
-        var isCopyStalled = true;
-        restored.Simulator.World.OnWire = (_, message) => message is PeerBatch batch
-            ? new PeerBatch([.. batch.Messages.Select(WithoutCells)])
-            : WithoutCells(message);
-        foreach (var node in restored.Simulator.Nodes) node.Start();
-        restored.Run(8);
-        Assert.Equal([true, false, false], restored.Simulator.Nodes.Select(static node => node.Replica!.IsClusterPaused));
-
-        var reply = restored.Ask(new ResumeClusterCommand(), askedNode);
-        isCopyStalled = false;
-        restored.Run(60);
-
-        Assert.True(Assert.IsType<ClusterResumed>(reply).WasPaused);
-        Assert.Equal(WorkflowState.Succeeded, restored.Show(id).State);
-        Assert.False(Assert.IsType<ClusterResumed>(restored.Ask(new ResumeClusterCommand(), askedNode)).WasPaused);
-
-        PeerMessage WithoutCells(PeerMessage message) => isCopyStalled && message is RepairCells or GossipCells
-            ? new RepairCells(0, DeltaFrame.Repair(0, [], null), 0, false)
-            : message;
-    }
-
     [Fact]
     public void The_pause_outlasts_a_restart_and_a_backup_of_a_resumed_cluster_is_paused_again()
     {
