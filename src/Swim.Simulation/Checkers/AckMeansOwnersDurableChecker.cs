@@ -36,9 +36,10 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
         if (cell.Key.Kind != CellKind.Definition || work.Cluster.Nodes[node].Replica?.Placement is not { } placement) return;
         if (work.Cluster.Nodes.All(other => other.Index == node || placement.HasLeft(other.Id) || IsStranger(other.Id)))
         {
-            // A sync may be in progress when the write is queued.
-            var syncTicks = TimeSpan.TicksPerSecond + (2 * work.Cluster.Nodes[node].SlowSyncMax.Ticks);
-            _aloneUntilTicks[cell.Key.Workflow] = work.Cluster.Timeline.Ticks + syncTicks;
+            // A sync may be in progress when the write is queued, and no sync returns while this node's disk hangs.
+            var writer = work.Cluster.Nodes[node];
+            var syncTicks = TimeSpan.TicksPerSecond + (2 * writer.SlowSyncMax.Ticks);
+            _aloneUntilTicks[cell.Key.Workflow] = Math.Max(work.Cluster.Timeline.Ticks, writer.Disk.HangsUntilTicks) + syncTicks;
         }
 
         bool IsStranger(NodeId peer) => placement.Find(peer) is null && !_contacts.Contains((work.Cluster.Nodes[node].Id, peer));
