@@ -56,6 +56,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
             if (_store.Commons.Memory.Bytes > HeldBytesMax) throw TooLarge();
         }
 
+        foreach (var bucket in _store.WorkflowBuckets) LateSuccessors.Remove(bucket);
         var restored = CountWithin(new MemoryShares(memoryBytes).RefusesAt);
         if (restored is null) history.SealNow();
         restored ??= CountWithin(HeldBytesMax) ?? throw TooLarge();
