@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
@@ -86,9 +87,22 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
         if (evidence.Writes.OfRun(job.Id).FirstOrDefault(static write => write.RecordsFailure("POISONED")) is not { } end) return false;
         var claims = evidence.Writes.Of(end.Workflow).Where(write => write.IsClaim && write.Cell.Key == end.Cell.Key && write.At < end.At);
         return job.View?.Name == "bystander"
-            ? evidence.WasDisrupted(claims.Last(), end.At)
+            ? evidence.WasDisrupted(claims.Last(), end.At) || WasTriedBeforeBadJob([.. claims])
             : claims.Count(claim => evidence.WasDisrupted(claim, end.At, Disruption.Crash)) >= Losses.PlacesMax;
     }
+
+    // After a crash, two planners can disagree on whether an attempt was lost or stopped. The bystander's trial can then begin while the
+    // bad job has too few losses for a trial of its own, and so runs beside it.
+    private bool WasTriedBeforeBadJob(List<TrackedWrite> claims)
+    {
+        var trialAt = claims[^1].At;
+        return claims.Exists(claim => evidence.WasDisrupted(claim, trialAt, Disruption.Crash))
+            && transcript.Jobs.Where(static job => job.View?.Name == "killer").Select(LossesOf)
+                .Any(losses => losses.Count(loss => loss.At < trialAt) < Losses.PlacesMax - 1 && losses.Exists(loss => loss.At > trialAt));
+    }
+
+    private List<TrackedWrite> LossesOf(Job job) => [.. evidence.Writes.Of(job.Id).Where(static write => write.Kind == CellKind.AttemptEnd
+        && CellPayloads.AttemptEnd(write.Cell) is { Lost: true, Failure.Code: not (Losses.Stopped or Losses.Unbegun) })];
 
     private bool MayBeGone(Simulator cluster, Job job)
     {
