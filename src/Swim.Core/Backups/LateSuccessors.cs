@@ -5,8 +5,9 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Removes the successors that only the second pass of a backup has seen. The restored chain continues from an earlier run and writes its
-/// own successors, so these would fork it or never start. Their signals move to that earlier run. Design: docs/internals/backups.md.
+/// Removes the waiting successors that a restored chain hasn't linked to, which a backup's second pass copies. The chain continues from an
+/// earlier run and writes its own successors, so these would fork it or never start. Their signals move to that earlier run.
+/// Design: docs/internals/backups.md.
 /// </summary>
 internal static class LateSuccessors
 {
@@ -28,14 +29,14 @@ internal static class LateSuccessors
 
     private static bool IsWaiting(WorkflowCells run) => run is { IsSuccessor: true, AwaitsParent: true };
 
-    // If no open run has started, the first pass saw the chain between the end of one run and the release of the next.
+    // If no open run has started, the first pass saw a finished run. Its successor was about to start, or came from a later retry.
     private static WorkflowCells? FindCurrent(List<WorkflowCells> openRuns)
     {
         var run = openRuns.FindLast(static run => !IsWaiting(run)) ?? openRuns[0];
         return run.NextRun is { } link ? openRuns.Find(next => next.Id == link.Id) : run;
     }
 
-    // A signal has the same key in every run, so a copy that a handover made isn't added again.
+    // A handover's copy of a signal keeps its key, so it isn't added twice.
     private static void MoveSignalsAndRemove(WorkflowCells late, WorkflowCells current)
     {
         var bucket = late.Home!;

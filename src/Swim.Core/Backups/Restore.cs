@@ -47,16 +47,20 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         _store.ReadHistoryFrom(disk);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = self, SegmentBytes = SegmentBytes }, _store.Receiver, out _);
         var history = new RestoredHistory(_store, disk, BatchBytes);
+        Bucket? current = null;
         // The file interleaves buckets. In this order, only one archived tree is in memory at a time, and before any unfinished work.
         foreach (var cells in reader.ReadSorted(static page => (!page.IsSealed, page.Frame.Bucket), OnProgress))
         {
+            // Once the unfinished work of the next bucket begins, all pages of the current one have been merged.
+            if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessors.Remove(current);
             var bucket = Merge(cells);
+            if (!cells.IsSealed) current = bucket;
             if (bucket.Number != Buckets.System) history.OnMerged(bucket);
             if (_store.Commons.Memory.Bytes > HeldBytesMax) history.SealNow();
             if (_store.Commons.Memory.Bytes > HeldBytesMax) throw TooLarge();
         }
 
-        foreach (var bucket in _store.WorkflowBuckets) LateSuccessors.Remove(bucket);
+        if (current is not null) LateSuccessors.Remove(current);
         var restored = CountWithin(new MemoryShares(memoryBytes).RefusesAt);
         if (restored is null) history.SealNow();
         restored ??= CountWithin(HeldBytesMax) ?? throw TooLarge();
