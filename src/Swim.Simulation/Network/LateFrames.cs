@@ -13,15 +13,21 @@ internal sealed class LateFrames(Simulator cluster) : IObserver
     private static readonly TimeSpan Earliest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Latest = TimeSpan.FromSeconds(200);
     private readonly Prng _prng = cluster.Draw("late frames");
+    private readonly Dictionary<int, TimeSpan> _restampedAt = [];
 
     /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message)
     {
         if (message is not PushCells || !_prng.Chance(PerMille)) return;
         var frame = PeerCodec.Encode(message);
+        var sentAt = cluster.Elapsed;
         cluster.Post(EventKind.Fault, to, _prng.Between(Earliest, Latest), () =>
         {
-            if (cluster.Nodes[to].IsUp) ((IReceiver)cluster.Nodes[to]).OnFrame(from, frame);
+            var predatesRestamping = _restampedAt.TryGetValue(to, out var restampedAt) && sentAt <= restampedAt;
+            if (cluster.Nodes[to].IsUp && !predatesRestamping) ((IReceiver)cluster.Nodes[to]).OnFrame(from, frame);
         });
     }
+
+    /// <summary>Restamping discards low-water marks that are in the future. It relies on the node's stop to end all connections.</summary>
+    public void OnRestamped(int node) => _restampedAt[node] = cluster.Elapsed;
 }
