@@ -29,7 +29,7 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
             foreach (var write in record.Frames.SelectMany(static frame => frame.Cells).Select(writes.Find).OfType<TrackedWrite>())
             {
                 write.WasDurable = true;
-                write.Disks.Add(node);
+                if (write.Disks.Add(node)) write.LastCopiedAt = cluster.Elapsed;
             }
         }
     }

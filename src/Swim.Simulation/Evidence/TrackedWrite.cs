@@ -32,6 +32,9 @@ internal sealed class TrackedWrite(Cell cell, int node, TimeSpan at)
     /// <summary>The nodes that have it on disk now.</summary>
     public HashSet<int> Disks { get; } = [];
 
+    /// <summary>The last time that it reached a disk that lacked it.</summary>
+    public TimeSpan LastCopiedAt { get; set; }
+
     /// <summary>The nodes that had it on a disk that was then wiped, damaged or replaced with an older copy.</summary>
     public HashSet<int> LostDisks { get; } = [];
 

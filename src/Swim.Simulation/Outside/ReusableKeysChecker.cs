@@ -100,9 +100,14 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
         var success = writes.Find(write => write is { Kind: CellKind.Status, Cell.Status.State: TaskState.Succeeded }
             && write.Cell.Key.Subkey.A == (ulong)attempt.Task && write.At < call.SentAt);
         if (success is null) return false;
-        var mayBeUnknown = success.IsLost || writes.Exists(write => evidence.WasUninformed(write, missed => missed == success));
+        var mayBeUnknown = success.IsLost || writes.Exists(write => evidence.WasUninformed(write, missed => missed == success))
+            || WasHeldUpByNetwork(success, call);
         return !(mayBeUnknown && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id));
     }
+
+    // An owner may skip a call without writing anything, so no write shows that it had missed the success.
+    private bool WasHeldUpByNetwork(TrackedWrite success, KeyCall call) => call.AnsweredAt is { } answeredAt
+        && success.LastCopiedAt > answeredAt && evidence.WasDisrupted(success, answeredAt, Disruption.Partition | Disruption.MessageLoss);
 
     private bool IsExcused(Simulator cluster, Anomaly anomaly, List<KeyCall> calls) => anomaly.Executions.Any(execution =>
         (HadTwoCoordinators(RunOf(execution), execution.At, calls) && cluster.Excuses.Use(Excuse.EachSideRunsKey, execution.Run))
