@@ -16,6 +16,10 @@ internal sealed class EventInbox(WorkflowCells root)
     private readonly Dictionary<ulong, ulong> _met = [];
     private readonly SortedSet<(ulong Stamp, ulong Name)> _metInOrder = [];
 
+    // These names have a wait, but even their oldest event came after its deadline.
+    private readonly Dictionary<ulong, (long DeadlineMs, ulong Stamp)> _late = [];
+    private readonly SortedSet<(long DeadlineMs, ulong Stamp, ulong Name)> _lateInOrder = [];
+
     /// <summary>Deadlines are in the run's time, which is so far ahead of the times of events.</summary>
     public long AheadMs { get; set; }
 
@@ -36,11 +40,11 @@ internal sealed class EventInbox(WorkflowCells root)
 
     /// <summary>Each wait that has an event from before its deadline, with that event, the oldest first.</summary>
     public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
-        _metInOrder.Select(met => (_waits[met.Name], CellOf(met.Name, _byName[met.Name].Min)));
+        _metInOrder.Where(met => IsDeliverable(met.Name)).Select(met => (_waits[met.Name], CellOf(met.Name, _byName[met.Name].Min)));
 
-    public bool HasDeliverable => _met.Count > 0;
+    public bool HasDeliverable => _met.Count > 0 && (_late.Count == 0 || _met.Keys.Any(IsDeliverable));
 
-    public bool HasEventFor(Step wait) => wait.AwaitsEvent && _met.ContainsKey(StableHash.Of(wait.Name));
+    public bool HasEventFor(Step wait) => wait.AwaitsEvent && IsDeliverable(StableHash.Of(wait.Name));
 
     public bool HasReceived(string name, string id) => ReceiverOf(name, id) is not null;
 
@@ -109,12 +113,27 @@ internal sealed class EventInbox(WorkflowCells root)
         Match(name);
     }
 
+    // After a clock was set back, a newer event can have an earlier time. It must not overtake one that has missed the same deadline.
+    private bool IsDeliverable(ulong name)
+    {
+        if (!_met.TryGetValue(name, out var stamp)) return false;
+        if (_late.Count == 0 || _waits[name] is not { IsPoll: false, DeadlineMs: var deadlineMs }) return true;
+        return _lateInOrder.GetViewBetween((deadlineMs, 0, 0), (deadlineMs, stamp, 0)).Min == default;
+    }
+
     private void Match(ulong name)
     {
         if (_met.Remove(name, out var stamp)) _metInOrder.Remove((stamp, name));
+        if (_late.Remove(name, out var late)) _lateInOrder.Remove((late.DeadlineMs, late.Stamp, name));
         if (!_waits.TryGetValue(name, out var wait) || !_byName.TryGetValue(name, out var events)) return;
         var isLate = wait.DeadlineMs != 0 && EventValue.TimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs - AheadMs;
-        if (isLate && !wait.IsPoll) return;
+        if (isLate && !wait.IsPoll)
+        {
+            _late[name] = (wait.DeadlineMs, events.Min.Stamp);
+            _lateInOrder.Add((wait.DeadlineMs, events.Min.Stamp, name));
+            return;
+        }
+
         _met[name] = events.Min.Stamp;
         _metInOrder.Add((events.Min.Stamp, name));
     }
