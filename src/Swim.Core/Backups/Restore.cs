@@ -51,16 +51,16 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         // The file interleaves buckets. In this order, only one archived tree is in memory at a time, and before any unfinished work.
         foreach (var cells in reader.ReadSorted(static page => (!page.IsSealed, page.Frame.Bucket), OnProgress))
         {
-            // Once the unfinished work of the next bucket begins, all pages of the current one have been merged.
+            // A bucket is complete once the next one's unfinished work begins, unless the stream can't seek and the pages are unsorted.
             if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessors.Remove(current);
             var bucket = Merge(cells);
-            if (!cells.IsSealed) current = bucket;
+            if (!cells.IsSealed && file.CanSeek) current = bucket;
             if (bucket.Number != Buckets.System) history.OnMerged(bucket);
             if (_store.Commons.Memory.Bytes > HeldBytesMax) history.SealNow();
             if (_store.Commons.Memory.Bytes > HeldBytesMax) throw TooLarge();
         }
 
-        if (current is not null) LateSuccessors.Remove(current);
+        foreach (var bucket in _store.WorkflowBuckets) LateSuccessors.Remove(bucket);
         var restored = CountWithin(new MemoryShares(memoryBytes).RefusesAt);
         if (restored is null) history.SealNow();
         restored ??= CountWithin(HeldBytesMax) ?? throw TooLarge();

@@ -48,6 +48,7 @@ public sealed class RestoredEntityTests
 
         Assert.Equal(runAtBackup, Assert.Single(OpenRunsOf(restored)).Id);
         Assert.Equal(1, restored.Restored.Open);
+        Assert.Equal(restored.Restored, RestoreWithoutSeeking(backup.File));
         restored.Resume();
         restored.Run(30);
         Assert.Single(OpenRunsOf(restored));
@@ -58,6 +59,13 @@ public sealed class RestoredEntityTests
     private static List<WorkflowCells> OpenRunsOf(RestoredCluster restored) =>
         [.. restored.Simulator.Nodes[0].Replica!.Held.SelectMany(static bucket => bucket.Workflows)
             .Where(static cells => cells is { IsOpen: true, Definition.Name: EntityDocuments.WorkflowName })];
+
+    private Restored RestoreWithoutSeeking(byte[] file)
+    {
+        var node = new Simulator(2, 1).Nodes[0];
+        using var stream = new ForwardOnlyStream(file);
+        return new Restore(node.Disk, node.Id, 1L << 30).Run(stream, new Now(0, _cluster.TrueMs), new Prng(1));
+    }
 
     private void StartCluster()
     {
@@ -107,5 +115,10 @@ public sealed class RestoredEntityTests
         _cluster.Nodes[0].Ask(command, answer => reply = answer);
         for (var step = 0; reply is null && step < 1_000; step++) _cluster.RunFor(TimeSpan.FromMilliseconds(5));
         return reply;
+    }
+
+    private sealed class ForwardOnlyStream(byte[] bytes) : MemoryStream(bytes)
+    {
+        public override bool CanSeek => false;
     }
 }
