@@ -16,7 +16,7 @@ internal sealed class EventInbox(WorkflowCells root)
     private readonly Dictionary<ulong, ulong> _met = [];
     private readonly SortedSet<(ulong Stamp, ulong Name)> _metInOrder = [];
 
-    // These names have a wait, but even their oldest event came after its deadline.
+    // These names have a wait that isn't a poll, and their oldest event came at or after its deadline.
     private readonly Dictionary<ulong, (long DeadlineMs, ulong Stamp)> _late = [];
     private readonly SortedSet<(long DeadlineMs, ulong Stamp, ulong Name)> _lateInOrder = [];
 
@@ -38,11 +38,11 @@ internal sealed class EventInbox(WorkflowCells root)
     /// <summary>The events that an operator or a wait has discarded. They also count as received.</summary>
     public List<(string Name, string Id)> Discarded => field ??= [];
 
-    /// <summary>Each wait that has an event from before its deadline, with that event, the oldest first.</summary>
+    /// <summary>The waits that can receive an event now, each with that event, the oldest first.</summary>
     public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
         _metInOrder.Where(met => IsDeliverable(met.Name)).Select(met => (_waits[met.Name], CellOf(met.Name, _byName[met.Name].Min)));
 
-    public bool HasDeliverable => _met.Count > 0 && (_late.Count == 0 || _met.Keys.Any(IsDeliverable));
+    public bool HasDeliverable => _met.Count > 0 && (_late.Count == 0 || _metInOrder.Any(met => IsDeliverable(met.Name)));
 
     public bool HasEventFor(Step wait) => wait.AwaitsEvent && IsDeliverable(StableHash.Of(wait.Name));
 
