@@ -1,3 +1,4 @@
+using System.Text;
 using Swim.Core.Backups;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
@@ -5,6 +6,7 @@ using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Entities;
 using Swim.Simulation.Methods;
@@ -56,6 +58,36 @@ public sealed class RestoredEntityTests
         Assert.Equal(sent, received.Where(static id => id.StartsWith("late", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void If_those_signals_exceed_its_share_of_memory_it_is_blocked_until_the_node_has_more()
+    {
+        var payload = Encoding.UTF8.GetBytes($"\"{new string('x', SignalCommand.PayloadBytesMax - 2)}\"");
+        StartCluster();
+        StartEntity();
+        var backup = StartHeldBackup();
+        var sent = Enumerable.Range(0, 40).Select(static number => $"late {number}").ToList();
+        sent.ForEach(eventId => Signal(eventId, payload));
+        _isBackupHeld = false;
+        Assert.True(_cluster.RunUntil(() => backup.IsOver, TimeSpan.FromMinutes(1)));
+
+        var restored = new RestoredCluster(_cluster, backup.Whole(), nodes: 1, batchBytes: 64 << 20);
+        var node = restored.Simulator.Nodes[0];
+        restored.Simulator.World.Settings = static drawn => drawn with { MemoryBytes = 5 << 20 };
+        node.Start();
+        var ledger = new MethodLedger(restored.Simulator, workers: 1);
+        restored.Run(8);
+        restored.Resume();
+        restored.Run(10);
+        Assert.Equal(MemoryShares.NotEnough, Assert.Single(OpenRunsOf(restored)).Method!.Block?.Code);
+
+        node.Crash(losesPower: false);
+        restored.Simulator.World.Settings = static drawn => drawn with { MemoryBytes = 256 << 20 };
+        node.Start();
+        restored.Run(120);
+        Assert.Null(Assert.Single(OpenRunsOf(restored)).Method!.Block);
+        Assert.Equal(sent, ledger.Decisions.Select(static made => made.ReceivedEventId).OfType<string>().Distinct());
+    }
+
     private static List<WorkflowCells> OpenRunsOf(RestoredCluster restored) =>
         [.. restored.Simulator.Nodes[0].Replica!.Held.SelectMany(static bucket => bucket.Workflows)
             .Where(static cells => cells is { IsOpen: true, Definition.Name: EntityDocuments.WorkflowName })];
@@ -100,9 +132,11 @@ public sealed class RestoredEntityTests
 
     private WorkflowId FindRun() => Assert.IsType<Found>(Ask(new FindCommand(Namespace, Key))).Id;
 
-    private void Signal(string eventId)
+    private void Signal(string eventId) => Signal(eventId, "1"u8.ToArray());
+
+    private void Signal(string eventId, byte[] payload)
     {
-        var signal = new SignalCommand(Namespace, FindRun(), EntityDocuments.Add, eventId, "1"u8.ToArray());
+        var signal = new SignalCommand(Namespace, FindRun(), EntityDocuments.Add, eventId, payload);
         var reply = Ask(signal);
         if (reply is Refused { Successor: { } successor }) reply = Ask(signal with { Id = successor });
         Assert.IsType<Submitted>(reply);
