@@ -35,6 +35,9 @@ internal sealed partial record Excuse
     public static Excuse CancelWins { get; } = new(nameof(CancelWins), "docs/internals/execution.md",
         "Each phase of each generation of a workflow is a cell, and the greatest of these cells counts.");
 
+    public static Excuse MergeOnlyLogged { get; } = new(nameof(MergeOnlyLogged), "docs/reference/guarantees.md",
+        "If a merge changed a task's result while all of its owners had future timestamps, the change may appear only as log event 1104,");
+
     public static Excuse EachSideRunsKey { get; } = new(nameof(EachSideRunsKey), "docs/reference/guarantees.md",
         "Each side may run a job with the key, including a job that the other side has replaced or cancelled.");
 

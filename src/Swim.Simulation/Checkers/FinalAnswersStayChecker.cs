@@ -63,7 +63,7 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
             if (IsExplained(shown, stands, cells, task, mayMerge: false) && excuses.Use(Excuse.RetryChangedAnswer, subject)) continue;
             if (IsExplained(shown, stands, cells, task, mayMerge) && excuses.Use(Excuse.MergeChangedAnswer, subject)) continue;
             if (hasLostKey && (IsStopped(before) || IsStopped(after)) && excuses.Use(Excuse.KeyLostToRival, stands.Id)) continue;
-            if (mayMerge && IsRestampedFailureCancelled(before, after, stands.Id, task) && excuses.Use(Excuse.CancelWins, stands.Id))
+            if (mayMerge && IsRestampedFailureCancelled(before, after, stands.Id, task) && excuses.Use(Excuse.MergeOnlyLogged, subject))
                 continue;
             return $"{before.Id} of {stands.Id} was shown to a client as {EndOf(before)} ({before.Failure?.Code}) and is {EndOf(after)}";
         }
@@ -80,8 +80,7 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
     // An owner whose timestamps are in the future logs a replaced failure, but can't store it for the merge report before it is stopped.
     private bool IsRestampedFailureCancelled(TaskView before, TaskView after, WorkflowId workflow, int task) =>
         (before.State, after.State) is (TaskState.Failed, TaskState.Cancelled) && work.Cluster.Evidence.Writes.Of(workflow).Any(write =>
-            write is { WasRestamped: true, Kind: CellKind.Status, Cell.Status.State: TaskState.Failed }
-            && write.Cell.Key.Subkey.A == (ulong)task);
+            write is { WasLoggedAsReplaced: true, WasRestamped: true } && write.Cell.Key.Subkey.A == (ulong)task);
 
     private static Excuse? ExcuseOfRollback(WorkflowView shown, WorkflowView stands, WorkflowCells cells, bool mayMerge)
     {

@@ -29,7 +29,8 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
             foreach (var write in record.Frames.SelectMany(static frame => frame.Cells).Select(writes.Find).OfType<TrackedWrite>())
             {
                 write.WasDurable = true;
-                if (write.Disks.Add(node)) write.LastCopiedAt = cluster.Elapsed;
+                write.Disks.Add(node);
+                write.FirstStoredAt.TryAdd(node, cluster.Elapsed);
             }
         }
     }

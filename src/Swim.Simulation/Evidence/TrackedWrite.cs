@@ -32,8 +32,8 @@ internal sealed class TrackedWrite(Cell cell, int node, TimeSpan at)
     /// <summary>The nodes that have it on disk now.</summary>
     public HashSet<int> Disks { get; } = [];
 
-    /// <summary>The last time that it reached a disk that lacked it.</summary>
-    public TimeSpan LastCopiedAt { get; set; }
+    /// <summary>When each node first had it on disk.</summary>
+    public Dictionary<int, TimeSpan> FirstStoredAt { get; } = [];
 
     /// <summary>The nodes that had it on a disk that was then wiped, damaged or replaced with an older copy.</summary>
     public HashSet<int> LostDisks { get; } = [];
@@ -49,6 +49,9 @@ internal sealed class TrackedWrite(Cell cell, int node, TimeSpan at)
 
     /// <summary>True if its timestamp was in the future when an operator restamped a data directory.</summary>
     public bool WasRestamped { get; set; }
+
+    /// <summary>True if a node logged that a merge had replaced this failure, before any restamping changed it.</summary>
+    public bool WasLoggedAsReplaced { get; set; }
 
     /// <summary>True if a disk fault has destroyed a copy, and no other is left.</summary>
     public bool IsLost => LostDisks.Count > 0 && Disks.Count == 0;

@@ -71,6 +71,14 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
         foreach (var write in All.Where(write => write.Cell.Timestamp.PhysicalMs >= cluster.TrueMs)) write.WasRestamped = true;
     }
 
+    public void OnNotice(int node, Notice notice)
+    {
+        if (notice is not WinnerFlipped { From: TaskState.Failed } flip || cluster.Nodes[node].Replica is not { } replica) return;
+        var failures = Of(flip.Workflow).Where(write => write is { Kind: CellKind.Status, Cell.Status.State: TaskState.Failed }
+            && !write.WasRestamped && replica.Internals().Store.NameOf(flip.Workflow, (int)write.Cell.Key.Subkey.A) == flip.Task);
+        foreach (var failure in failures) failure.WasLoggedAsReplaced = true;
+    }
+
     private static int BucketOf(WorkflowId id) => id == SystemCells.Id ? Buckets.System : Buckets.BucketOf(id.Place);
 
     private static TValue GetOrAdd<TKey, TValue>(Dictionary<TKey, TValue> dictionary, TKey key)

@@ -28,6 +28,8 @@ internal sealed class LateFrames(Simulator cluster) : IObserver
         });
     }
 
-    /// <summary>Restamping discards low-water marks that are in the future. It relies on the node's stop to end all connections.</summary>
+    /// <summary>
+    /// Restamping discards low-water marks that are in the future. The fault stops the senders too, so no earlier frame survives it.
+    /// </summary>
     public void OnRestamped(int node) => _restampedAt[node] = cluster.Elapsed;
 }

@@ -101,13 +101,18 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
             && write.Cell.Key.Subkey.A == (ulong)attempt.Task && write.At < call.SentAt);
         if (success is null) return false;
         var mayBeUnknown = success.IsLost || writes.Exists(write => evidence.WasUninformed(write, missed => missed == success))
-            || WasHeldUpByNetwork(success, call);
+            || WasMissedByDisruptedOwner(success, call);
         return !(mayBeUnknown && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id));
     }
 
     // An owner may skip a call without writing anything, so no write shows that it had missed the success.
-    private bool WasHeldUpByNetwork(TrackedWrite success, KeyCall call) => call.AnsweredAt is { } answeredAt
-        && success.LastCopiedAt > answeredAt && evidence.WasDisrupted(success, answeredAt, Disruption.Partition | Disruption.MessageLoss);
+    private bool WasMissedByDisruptedOwner(TrackedWrite success, KeyCall call)
+    {
+        var lateOwners = success.FirstStoredAt.Where(copy => copy.Value > call.AnsweredAt).Select(static copy => copy.Key);
+        return lateOwners.Any(node => Had(node, Disruption.Partition) || (Had(node, Disruption.Down) && Had(node, Disruption.MessageLoss)));
+
+        bool Had(int node, Disruption kind) => evidence.Disruptions.Affected(node, success.At, call.AnsweredAt!.Value, kind);
+    }
 
     private bool IsExcused(Simulator cluster, Anomaly anomaly, List<KeyCall> calls) => anomaly.Executions.Any(execution =>
         (HadTwoCoordinators(RunOf(execution), execution.At, calls) && cluster.Excuses.Use(Excuse.EachSideRunsKey, execution.Run))

@@ -87,22 +87,31 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
         if (evidence.Writes.OfRun(job.Id).FirstOrDefault(static write => write.RecordsFailure("POISONED")) is not { } end) return false;
         var claims = evidence.Writes.Of(end.Workflow).Where(write => write.IsClaim && write.Cell.Key == end.Cell.Key && write.At < end.At);
         return job.View?.Name == "bystander"
-            ? evidence.WasDisrupted(claims.Last(), end.At) || WasTriedBeforeBadJob([.. claims])
+            ? evidence.WasDisrupted(claims.Last(), end.At) || WasTriedBeforeBadJob([.. claims], end.At)
             : claims.Count(claim => evidence.WasDisrupted(claim, end.At, Disruption.Crash)) >= Losses.PlacesMax;
     }
 
     // After a crash, two planners can disagree on whether an attempt was lost or stopped. The bystander's trial can then begin while the
     // bad job has too few losses for a trial of its own, and so runs beside it.
-    private bool WasTriedBeforeBadJob(List<TrackedWrite> claims)
+    private bool WasTriedBeforeBadJob(List<TrackedWrite> claims, TimeSpan poisonedAt)
     {
-        var trialAt = claims[^1].At;
-        return claims.Exists(claim => evidence.WasDisrupted(claim, trialAt, Disruption.Crash))
-            && transcript.Jobs.Where(static job => job.View?.Name == "killer").Select(LossesOf)
-                .Any(losses => losses.Count(loss => loss.At < trialAt) < Losses.PlacesMax - 1 && losses.Exists(loss => loss.At > trialAt));
+        var trial = claims[^1];
+        return IsDueForTrial(trial.Workflow, trial.At)
+            && claims.Exists(claim => evidence.WasDisrupted(claim, trial.At, Disruption.Crash))
+            && transcript.Jobs.Any(job => job.View?.Name == "killer" && !IsDueForTrial(job.Id, trial.At) && RanDuringTrial(job.Id));
+
+        bool RanDuringTrial(WorkflowId badJob) =>
+            evidence.Writes.Of(badJob).LastOrDefault(write => write.IsClaim && write.At < poisonedAt) is { } claim
+            && LossesOf(badJob).FirstOrDefault(loss => loss.At > claim.At)?.At > trial.At;
     }
 
-    private List<TrackedWrite> LossesOf(Job job) => [.. evidence.Writes.Of(job.Id).Where(static write => write.Kind == CellKind.AttemptEnd
-        && CellPayloads.AttemptEnd(write.Cell) is { Lost: true, Failure.Code: not (Losses.Stopped or Losses.Unbegun) })];
+    // Two planners may record the loss of the same attempt.
+    private bool IsDueForTrial(WorkflowId job, TimeSpan at) =>
+        LossesOf(job).Where(loss => loss.At <= at).DistinctBy(static loss => loss.Cell.Key.Subkey.B).Count() >= Losses.PlacesMax - 1;
+
+    private IEnumerable<TrackedWrite> LossesOf(WorkflowId job) => evidence.Writes.Of(job).Where(static write =>
+        write.Kind == CellKind.AttemptEnd
+        && CellPayloads.AttemptEnd(write.Cell) is { Lost: true, Failure.Code: not (Losses.Stopped or Losses.Unbegun) });
 
     private bool MayBeGone(Simulator cluster, Job job)
     {
