@@ -1,5 +1,4 @@
 using System.Text;
-using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -63,16 +62,13 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// A key becomes free with the tombstone of its workflow. Its children or their tombstones may still be here. This may end
     /// the open record, so it comes before <see cref="WriteChild"/> and before any cell that names the child.
     /// </summary>
-    public void DropEarlierUse(WorkflowId child, byte[] lineage)
+    public void DropEarlierUse(WorkflowId child)
     {
         if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket) return;
         if (bucket.Find(child) is { } held && EarlierChildren.Has(Call, held)) EarlierChildren.SetAside(Call, Store, [held]);
         // A replay reads the pack first, so it has to be told that a tombstone there no longer counts.
-        if (bucket.MustLoad(child.Place)) Store.DropOutlived(bucket.Number, [child]);
-        if (bucket.Forgotten.Find(child) is not { } tombstone) return;
-        var reader = new MessagePackReader(lineage);
-        if (bucket.Find(Lineage.Read(ref reader).Root) is { Submission: not null } root && Forgotten.IsOfEarlierTree(tombstone, root.Created))
-            Store.DropOutlived(bucket.Number, [child]);
+        // Timestamps aren't compared, because restamping can make such a tombstone newer than the workflow.
+        if (bucket.MustLoad(child.Place) || bucket.Forgotten.Find(child) is not null) Store.DropOutlived(bucket.Number, [child]);
     }
 
     /// <summary>

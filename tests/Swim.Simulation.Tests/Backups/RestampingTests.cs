@@ -2,6 +2,7 @@ using Swim.Core.Backups;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Tests.History;
 using Xunit;
 using static Swim.Simulation.Tests.Backups.BackupTrials;
@@ -142,6 +143,65 @@ public sealed class RestampingTests
         Assert.All(cluster.Nodes, node => Assert.Equal(StoredBuckets.Of(cluster.Nodes[0].Disk).Buckets, StoredBuckets.Of(node.Disk).Buckets));
     }
 
+    [Theory]
+    [InlineData(true, true, false)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, true)]
+    public void A_tombstone_that_only_one_owner_had_dropped_spares_the_next_use_of_its_key(bool isReusedBefore, bool seals, bool failsOver)
+    {
+        const string Parent = """
+            {"tasks":[{"id":"w","wait_for":{"event":"go"}},
+                      {"id":"a","depends_on":["w"],"foreach":[1,2],"tool":"builtin:echo","arguments":{"value":"$ITEM"}}]}
+            """;
+        var cluster = new SealingCluster(2, adjust: world =>
+        {
+            world.Forgetting = SealingCluster.Keeping(41) with { Grace = TimeSpan.FromSeconds(20) };
+            if (!seals) world.Sealing = null;
+        });
+        Restart(cluster, Month, 0, 1);
+        cluster.Run(5.5);
+        Restart(cluster, Month, 1);
+        var key = RunUntilOnlyPlannerHasFreedAKey(cluster, Parent);
+        var submission = SealingCluster.Submission(key, Parent);
+        var planner = cluster.Simulator.Owners.Of(submission.Id).First().Index;
+        cluster.Nodes[1 - planner].Crash(losesPower: false);
+        cluster.Run(0.05);
+        if (isReusedBefore) Assert.False(Assert.IsType<Submitted>(cluster.Ask(submission, planner)).Existing);
+
+        Restamp(cluster, seals ? 1 : 64 << 20, planner, 1 - planner);
+
+        if (!isReusedBefore) Assert.False(Assert.IsType<Submitted>(cluster.Ask(submission, planner)).Existing);
+        cluster.Run(3);
+        Assert.All(cluster.Nodes, node => Assert.NotNull(node.Replica!.Find(submission.Id)));
+        if (failsOver) cluster.Nodes[planner].Crash(losesPower: false);
+        cluster.Run(5);
+        Assert.IsType<Submitted>(cluster.Ask(Go(submission.Id), 1 - planner));
+        cluster.Run(5);
+        var view = Assert.IsType<Shown>(cluster.Ask(SealingCluster.Get(submission.Id), 1 - planner)).View;
+        Assert.Equal(WorkflowState.Succeeded, view.State);
+        Assert.Equal("[1,2]"u8.ToArray(), view.Tasks.Single(static task => task.Id == "a").Output.ToArray());
+    }
+
+    // Each owner drops tombstones in its own rounds, which count from its start.
+    private static string RunUntilOnlyPlannerHasFreedAKey(SealingCluster cluster, string document)
+    {
+        var ids = Enumerable.Range(0, 8).Select(static number => $"k{number}")
+            .ToDictionary(static key => key, key => cluster.Submit(key, document));
+        foreach (var id in ids.Values) Assert.IsType<Submitted>(cluster.Ask(Go(id)));
+        Assert.True(cluster.RunUntil(() => ids.Values.All(id => cluster.Nodes.All(node => HasTombstone(node, id))), 60));
+        Assert.True(cluster.RunUntil(() => ids.Keys.Any(IsFreeOnlyOnPlanner), 60));
+        return ids.Keys.First(IsFreeOnlyOnPlanner);
+
+        bool IsFreeOnlyOnPlanner(string key) => cluster.Simulator.Owners.Of(ids[key]).ToList() is [var planner, var other]
+            && !HasTombstone(planner, ids[key]) && HasTombstone(other, ids[key]);
+
+        static bool HasTombstone(SimNode node, WorkflowId id) =>
+            node.Replica!.Held.Any(bucket => bucket.Forgotten.Find(id) is not null);
+    }
+
     // An attempt's start is known by its token alone, which stays. So it is shown just before the attempt's end.
     private static bool IsNoStart(HistoryKind kind) => kind != HistoryKind.Started;
 
@@ -171,6 +231,7 @@ public sealed class RestampingTests
         {
             done.Add(new Restamping(node.Disk, node.Id, 1L << 30) { BatchBytes = batchBytes }.Run(cluster.Simulator.TrueMs));
             Assert.Empty(StoredBuckets.Verify(node.Disk).Faults);
+            node.CopyPacksFromDisk();
             cluster.Run(0.2);
         }
 

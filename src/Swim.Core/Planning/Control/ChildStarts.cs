@@ -38,7 +38,7 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
         var lineage = InSaga(LineageOf(scope, round, input.Source), parent, body).Encode();
         var content = WorkflowId.FromRandom(0, definition, input.Json).Content;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(lineage, content));
-        writes.DropEarlierUse(id, lineage);
+        writes.DropEarlierUse(id);
         controls.Begin(scope, new FollowedChild(id, round), given);
         if (parent.Relative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input.Json, lineage);
         store.Budget.Spend(tasks * CallBudget.OfItem);

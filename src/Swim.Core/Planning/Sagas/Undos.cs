@@ -54,7 +54,7 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, source.Task, source.Generation), content);
         store.Budget.Spend(CallBudget.OfEvaluation + definition.Length + input.Length);
         if (root.Home!.Forgotten.Find(id) is { } tombstone && !Forgotten.IsOfEarlierTree(tombstone, root.Created)) return false;
-        writes.DropEarlierUse(id, lineage);
+        writes.DropEarlierUse(id);
         if (root.Relative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input, lineage);
         _facts.Write(root, effect.Id, new UndoFact(EffectFactKind.UndoStarted, effect.Covers, effect.Number, id));
         if (root.Undo(id) is { } undo) Open.Count(undo);

@@ -33,8 +33,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         frame = _earlierUses.Separate(from, bucket, frame, theirs);
         HasLeftOut = frame.Cells.Count < offered && !hasCopiedFrom(from);
         if (!IsAboutDeletion(bucket, frame)) return frame;
-        DropOutlivedTombstones(bucket, frame);
-        var pass = new Passing(bucket, store.System.Origins.FloorOf(bucket), call.Settings.Forgetting.Grace);
+        DropOutlivedTombstones(bucket, frame, theirs);
+        var pass = new Passing(bucket, store.System.Origins.FloorOf(bucket), call.Settings.Forgetting.Grace, isRepair: theirs is not null);
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
         Answer(from, bucket, pass);
         HasLeftOut |= !pass.IsWhole;
@@ -73,7 +73,13 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         ScheduleVersions.IsSchedule(tombstone.Key.Workflow) ? written > tombstone.Timestamp
         : written.PhysicalMs - tombstone.Timestamp.PhysicalMs > grace.TotalMilliseconds;
 
-    private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame)
+    // Restamping moves a tombstone and the next use of its key to the same moment, so only a context still shows their order.
+    // If a node has seen the deletion and holds a different submission, it accepted that one after it had dropped the tombstone.
+    private static bool FollowsDeletion(HlcTimestamp submitted, Cell tombstone, DotContext? seenByHolder) =>
+        seenByHolder?.Contains(tombstone.Dot) == true && !ScheduleVersions.IsSchedule(tombstone.Key.Workflow)
+        && submitted != CellPayloads.Tombstone(tombstone).Created;
+
+    private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame, DotContext? theirs)
     {
         if (bucket.Forgotten.TombstoneCount == 0) return;
         var outlived = frame.Cells
@@ -87,7 +93,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
 
         bool Replaces(Cell cell, Cell tombstone) => cell.Key.Kind switch
         {
-            CellKind.Definition => Outlives(cell.Timestamp, tombstone, call.Settings.Forgetting.Grace),
+            CellKind.Definition => Outlives(cell.Timestamp, tombstone, call.Settings.Forgetting.Grace)
+                || FollowsDeletion(cell.Timestamp, tombstone, theirs),
             CellKind.Lineage => Forgotten.IsOfEarlierTree(tombstone, CreatedOf(CellPayloads.Read(cell, Lineage.Read).Root)),
             _ => ScheduleVersions.IsVersion(cell) && cell.Timestamp > tombstone.Timestamp,
         };
@@ -111,7 +118,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             call.Send(to, new WorkflowsRefused(bucket, ids) { Origins = store.System.Origins.Digest });
     }
 
-    private sealed class Passing(Bucket bucket, HlcTimestamp floor, TimeSpan grace)
+    private sealed class Passing(Bucket bucket, HlcTimestamp floor, TimeSpan grace, bool isRepair)
     {
         public List<Cell> Passed { get; } = [];
         public List<Cell> Tombstones { get; } = [];
@@ -126,7 +133,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             {
                 Tombstones.Add(tombstone);
                 // Their definition may still be on its way. They are neither marked seen nor acknowledged, so repair brings them again.
-                var mayBeOfNewUse = cells.Any(cell => Outlives(cell.Timestamp, tombstone, grace));
+                var mayBeOfNewUse = cells.Any(cell => Outlives(cell.Timestamp, tombstone, grace) || NeedsSendersContext(cell));
                 if (mayBeOfNewUse) IsWhole = false;
             }
 
@@ -135,13 +142,17 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             else JudgeUnknown(id, cells);
         }
 
+        // Unlike repair, a push doesn't show whether its sender has seen the deletion.
+        private bool NeedsSendersContext(Cell cell) =>
+            !isRepair && !ScheduleVersions.IsSchedule(cell.Key.Workflow) && !bucket.Context.Contains(cell.Dot);
+
         // Other cells say nothing about the age of their workflow.
         private WorkflowCells? FindDated(WorkflowId id) =>
             bucket.Find(id) is { } held && (held.Submission is not null || ScheduleVersions.CurrentOf(held) is not null) ? held : null;
 
         private bool IsOfEarlierUse(Cell cell) => cell.Key.Kind == CellKind.Tombstone
             && FindDated(cell.Key.Workflow) is { } held
-            && (Outlives(ScheduleVersions.SavedAt(held), cell, grace)
+            && (Outlives(ScheduleVersions.SavedAt(held), cell, grace) || FollowsDeletion(held.Created, cell, bucket.Context)
                 || (held is { Lineage: not null, Root: { Submission: not null } root } && Forgotten.IsOfEarlierTree(cell, root.Created)));
 
         private void JudgeUnknown(WorkflowId id, IReadOnlyList<Cell> cells)
