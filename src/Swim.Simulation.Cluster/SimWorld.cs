@@ -74,6 +74,9 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>While it is true, jobs on history files are sometimes slow or fail.</summary>
     public bool HasShakyHistory { get; set; }
 
+    /// <summary>When a read of a history file was held up by <see cref="HasShakyHistory"/>, in order of the start times.</summary>
+    internal List<(TimeSpan From, TimeSpan To)> SlowHistoryReads { get; } = [];
+
     /// <summary>How many of the next reads of packs fail.</summary>
     public int FailingPackReads { get; set; }
 

@@ -15,6 +15,7 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
 {
     private const int CacheBytes = 2 << 10;
     private static readonly TimeSpan UsualMax = TimeSpan.FromMilliseconds(2), SlowMax = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan SlowRead = TimeSpan.FromMilliseconds(100);
 
     private readonly HistoryDisk _files = new(disk, CacheBytes);
     private readonly long[] _freeTicks = new long[Enum.GetValues<HistoryLane>().Length];
@@ -27,6 +28,8 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
         if (job is WriteFile write) _writing = write;
         var runTicks = Math.Max(_freeTicks[(int)job.Lane], world.Timeline.Ticks) + Delay();
         var doneTicks = _freeTicks[(int)job.Lane] = runTicks + Delay();
+        var (now, doneAt) = (new TimeSpan(world.Timeline.Ticks), new TimeSpan(doneTicks));
+        if (world.HasShakyHistory && job is ReadPacks && doneAt - now > SlowRead) world.SlowHistoryReads.Add((now, doneAt));
         At(runTicks, () =>
         {
             var done = Run(job);

@@ -18,6 +18,7 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
         let latest = LatestOf(version, tick)
         where latest <= Ledger.EndMs && !IsOnTime(schedule, version, tick)
         where schedule.HasOnly(version, tick - Troubles.SkewMs, latest) && !schedule.MayBePaused(tick - Troubles.SkewMs, latest)
+        where !WasHeldUpByDisk(schedule, version, tick)
         where !MayWait(schedule, version, tick, latest)
         select $"tick {tick} had no run by {latest}";
 
@@ -25,6 +26,24 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
 
     private static bool IsOnTime(ScheduleHistory schedule, ScheduleEdit version, long tick) =>
         schedule.Runs.Exists(run => run.Tick == tick && run.BegunMs <= LatestOf(version, tick));
+
+    // A tick may have to read the previous run from a history file. The time for which such reads were slow doesn't count.
+    private bool WasHeldUpByDisk(ScheduleHistory schedule, ScheduleEdit version, long tick) => schedule.Runs.Exists(run =>
+        run.Tick == tick && run.BegunMs - SlowReadMsBetween(tick, run.BegunMs) <= LatestOf(version, tick));
+
+    private long SlowReadMsBetween(long fromMs, long toMs)
+    {
+        var totalMs = 0L;
+        foreach (var read in Ledger.Cluster.World.SlowHistoryReads)
+        {
+            var (start, end) = (Math.Max(fromMs, (long)read.From.TotalMilliseconds), Math.Min(toMs, (long)read.To.TotalMilliseconds));
+            if (start >= end) continue;
+            totalMs += end - start;
+            fromMs = end;
+        }
+
+        return totalMs;
+    }
 
     private bool MayWait(ScheduleHistory schedule, ScheduleEdit version, long tick, long latest)
     {
