@@ -1,5 +1,6 @@
 using Swim.Core.Backups;
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
@@ -14,6 +15,7 @@ public sealed class RestampingTests
 {
     private const string Majority = """{"consistency":"majority","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""";
     private const string Loop = """{"tasks":[{"id":"a","foreach":[1,2],"tool":"builtin:echo","arguments":{"value":"$ITEM"}}]}""";
+    private const string WaitsForGo = """{"tasks":[{"id":"w","wait_for":{"event":"go"}}]}""";
 
     private static readonly TimeSpan Month = TimeSpan.FromDays(30);
 
@@ -185,6 +187,64 @@ public sealed class RestampingTests
         Assert.Equal("[1,2]"u8.ToArray(), view.Tasks.Single(static task => task.Id == "a").Output.ToArray());
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_tombstone_on_an_owner_that_was_down_for_long_spares_the_next_use_of_its_key(int stays)
+    {
+        var cluster = new SealingCluster(2, adjust: static world =>
+            world.Forgetting = SealingCluster.Keeping(200) with { Grace = TimeSpan.FromSeconds(40) });
+        Restart(cluster, Month, 0, 1);
+        var submission = SealingCluster.Submission("k", WaitsForGo);
+        Assert.IsType<Submitted>(cluster.Ask(submission));
+        Assert.IsType<Submitted>(cluster.Ask(Go(submission.Id)));
+        cluster.Run(2);
+        Assert.IsType<Operated>(cluster.Ask(new DeleteCommand("default", submission.Id)));
+        cluster.Run(2);
+
+        // A node that starts alone takes a new writer ID, so the ID of the tombstone's writer can be retired.
+        var writer = cluster[0].Held.Select(bucket => bucket.Forgotten.Find(submission.Id)).OfType<Cell>().Single().Dot.Writer;
+        var deleter = cluster.Nodes.Single(node => node.Replica!.Writer == writer).Index;
+        cluster.Nodes[1 - deleter].Crash(losesPower: false);
+        Restart(cluster, Month, deleter);
+        cluster.Run(7);
+        Restart(cluster, Month, 1 - deleter);
+        Assert.NotEqual(writer, cluster[deleter].Writer);
+        cluster.Run(12);
+        Assert.True(HasTombstone(cluster.Nodes[1 - stays], submission.Id));
+        cluster.Nodes[1 - stays].Crash(losesPower: false);
+        cluster.Run(60);
+        Assert.False(Assert.IsType<Submitted>(cluster.Ask(submission, stays)).Existing);
+
+        Restamp(cluster, 64 << 20, 0, 1);
+
+        Assert.IsType<Submitted>(cluster.Ask(Go(submission.Id)));
+        cluster.Run(5);
+        Assert.Equal(WorkflowState.Succeeded, Show(cluster, submission.Id).State);
+        Assert.All(cluster.Nodes, node => Assert.False(HasTombstone(node, submission.Id)));
+    }
+
+    [Fact]
+    public void A_duplicate_submission_that_is_much_older_than_a_known_tombstone_is_still_deleted()
+    {
+        var cluster = new SealingCluster(adjust: static world => world.Forgetting = SealingCluster.Keeping(200));
+        var id = cluster.Submit("k", WaitsForGo);
+        var firstSubmitted = HlcTimestamp.From(cluster[0].Find(id)!.Created.PhysicalMs - 1, 0);
+        cluster.Run(5);
+        var (bucket, stranger) = (SealingCluster.BucketOf(id), cluster.LateCell(id));
+        var value = CellPayloads.Encode(new TombstoneValue(firstSubmitted, WorkflowState.Succeeded));
+        var tombstone = new Cell(new CellKey(id, CellKind.Tombstone, default), stranger.Timestamp, stranger.Node, stranger.Dot, value);
+
+        // An owner that has already dropped the tombstone passes on only its dot.
+        cluster.Give(new DeltaFrame(bucket, tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Dot.Seq, [], null));
+        cluster.Run(0.1);
+        Assert.True(cluster.OwnBucket(id).Context.Contains(tombstone.Dot));
+        cluster.Give(DeltaFrame.Repair(bucket, [tombstone], null));
+        cluster.Run(0.1);
+
+        Assert.Null(cluster[0].Find(id));
+    }
+
     // Each owner drops tombstones in its own rounds, which count from its start.
     private static string RunUntilOnlyPlannerHasFreedAKey(SealingCluster cluster, string document)
     {
@@ -197,10 +257,10 @@ public sealed class RestampingTests
 
         bool IsFreeOnlyOnPlanner(string key) => cluster.Simulator.Owners.Of(ids[key]).ToList() is [var planner, var other]
             && !HasTombstone(planner, ids[key]) && HasTombstone(other, ids[key]);
-
-        static bool HasTombstone(SimNode node, WorkflowId id) =>
-            node.Replica!.Held.Any(bucket => bucket.Forgotten.Find(id) is not null);
     }
+
+    private static bool HasTombstone(SimNode node, WorkflowId id) =>
+        node.Replica!.Held.Any(bucket => bucket.Forgotten.Find(id) is not null);
 
     // An attempt's start is known by its token alone, which stays. So it is shown just before the attempt's end.
     private static bool IsNoStart(HistoryKind kind) => kind != HistoryKind.Started;

@@ -75,8 +75,10 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
 
     // Restamping moves a tombstone and the next use of its key to the same moment, so only a context still shows their order.
     // If a node has seen the deletion and holds a different submission, it accepted that one after it had dropped the tombstone.
-    private static bool FollowsDeletion(HlcTimestamp submitted, Cell tombstone, DotContext? seenByHolder) =>
+    // A submission that is much older than the tombstone is a duplicate of the deleted one, from an old copy of a directory.
+    private static bool FollowsDeletion(HlcTimestamp submitted, Cell tombstone, DotContext? seenByHolder, TimeSpan grace) =>
         seenByHolder?.Contains(tombstone.Dot) == true && !ScheduleVersions.IsSchedule(tombstone.Key.Workflow)
+        && tombstone.Timestamp.PhysicalMs - submitted.PhysicalMs <= grace.TotalMilliseconds
         && submitted != CellPayloads.Tombstone(tombstone).Created;
 
     private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame, DotContext? theirs)
@@ -94,7 +96,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         bool Replaces(Cell cell, Cell tombstone) => cell.Key.Kind switch
         {
             CellKind.Definition => Outlives(cell.Timestamp, tombstone, call.Settings.Forgetting.Grace)
-                || FollowsDeletion(cell.Timestamp, tombstone, theirs),
+                || FollowsDeletion(cell.Timestamp, tombstone, theirs, call.Settings.Forgetting.Grace),
             CellKind.Lineage => Forgotten.IsOfEarlierTree(tombstone, CreatedOf(CellPayloads.Read(cell, Lineage.Read).Root)),
             _ => ScheduleVersions.IsVersion(cell) && cell.Timestamp > tombstone.Timestamp,
         };
@@ -152,7 +154,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
 
         private bool IsOfEarlierUse(Cell cell) => cell.Key.Kind == CellKind.Tombstone
             && FindDated(cell.Key.Workflow) is { } held
-            && (Outlives(ScheduleVersions.SavedAt(held), cell, grace) || FollowsDeletion(held.Created, cell, bucket.Context)
+            && (Outlives(ScheduleVersions.SavedAt(held), cell, grace) || FollowsDeletion(held.Created, cell, bucket.Context, grace)
                 || (held is { Lineage: not null, Root: { Submission: not null } root } && Forgotten.IsOfEarlierTree(cell, root.Created)));
 
         private void JudgeUnknown(WorkflowId id, IReadOnlyList<Cell> cells)

@@ -35,7 +35,7 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
 
         var hash = ready.Aggregate(0UL, static (hash, entry) => StableHash.Of(entry.Writer, entry.Seq, hash));
         if (!_ready.TryGetValue(bucket.Number, out var noted) || noted.Writers != hash) noted = (hash, bucket.Version, 0);
-        var couldGo = acks.IsEverywhere(bucket.Number, noted.Version);
+        var couldGo = acks.IsEverywhere(bucket.Number, noted.Version) && AreOwnersUp(bucket);
         _ready[bucket.Number] = noted with { Looks = couldGo ? noted.Looks + 1 : 0 };
         if (couldGo && noted.Looks >= LooksBefore) Retire(bucket, ready);
     }
@@ -60,6 +60,9 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
         var ready = Retirable(bucket, retired.Writers.Where(store.Writers.IsSuperseded));
         if (ready.Count > 0) Retire(bucket, ready);
     }
+
+    // An owner that is down may still have such a tombstone. After restamping, only the entry shows that a key was reused after it.
+    private bool AreOwnersUp(Bucket bucket) => !call.Placement.Map.HomeOwners(bucket.Number).ToArray().Any(call.Placement.IsDown);
 
     private void Retire(Bucket bucket, List<(ulong Writer, ulong Seq)> ready)
     {
