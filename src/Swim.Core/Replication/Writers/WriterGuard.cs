@@ -52,5 +52,10 @@ internal sealed class WriterGuard(ReplicaCall call, CellStore store)
     }
 
     private bool IsPast(Bucket bucket, ulong writer) =>
-        store.Writers.SupersededAt(writer) is { } at && (at < bucket.Forgotten.Floor || at < store.Writers.Horizon || at <= bucket.RelievedTo);
+        store.Writers.SupersededAt(writer) is { } at
+        && (at <= bucket.RelievedTo || ((at < bucket.Forgotten.Floor || at < store.Writers.Horizon) && !IsStandIn(bucket)));
+
+    // A stand-in never had the entry, which doesn't mean that it was retired. The owners keep it for the one that is down.
+    private bool IsStandIn(Bucket bucket) => bucket.Number != Buckets.System
+        && !call.Placement.Map.IsHomeOwner(bucket.Number, call.Self) && call.Placement.Acts(bucket.Number);
 }

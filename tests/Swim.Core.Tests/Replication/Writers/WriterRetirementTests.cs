@@ -175,6 +175,22 @@ public sealed class WriterRetirementTests
     }
 
     [Fact]
+    public void A_stand_in_learns_an_outdated_entry_instead_of_telling_an_owner_to_retire_it()
+    {
+        var map = new WriterStates(members: 4).State.Call.Placement.Map;
+        var standIn = Enumerable.Range(1, 4).Select(static id => (ulong)id).Single(id => !map.IsHomeOwner(Number, new NodeId(id)));
+        var states = new WriterStates(standIn, members: 4, down: map.HomeOwners(Number)[..2].ToArray());
+        Assert.True(states.State.Call.Placement.Acts(Number));
+        states.Take((_new, 2));
+        states.State.Store.Writers.Horizon = At(90_000);
+
+        states.Take((_old, 5), (_new, 2));
+
+        Assert.Equal(5UL, states.Context.SeenUpTo(_old));
+        Assert.Empty(states.TakeSent());
+    }
+
+    [Fact]
     public void What_a_stranger_says_retires_nothing()
     {
         var states = Filled();

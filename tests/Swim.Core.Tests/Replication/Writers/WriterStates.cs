@@ -19,11 +19,12 @@ internal sealed class WriterStates
     public const long WallMs = 1_767_225_600_000;
     public static readonly NodeId Other = new(2);
 
-    public WriterStates(ulong node = 1, int members = 1)
+    public WriterStates(ulong node = 1, int members = 1, NodeId[]? down = null)
     {
         State = new LoneReplica(new ReplicaSettings(new NodeId(node), 7), new Prng(node)) { Now = new Now(TimeSpan.TicksPerSecond, WallMs), Outbox = new Outbox() };
         var records = Enumerable.Range(1, members).ToImmutableSortedDictionary(
             static id => new NodeId((ulong)id), static id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive, new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16)));
+        foreach (var dead in down ?? []) records = records.SetItem(dead, records[dead] with { State = MemberState.Dead });
         State.Placement = Placement.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
         State.Store.Cut = () => State.Store.Commit(State.Outbox);
         Acks = new ReplicationAcks(State.Call, State.Store);
