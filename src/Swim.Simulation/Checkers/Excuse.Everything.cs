@@ -3,6 +3,9 @@ namespace Swim.Simulation.Checkers;
 // These are the excuses that only the scenario 'everything' needs.
 internal sealed partial record Excuse
 {
+    public static Excuse RetryDelayBeganInFuture { get; } = new(nameof(RetryDelayBeganInFuture), "docs/reference/guarantees.md",
+        "If a recurring job is waiting for such a retry, and skips overlapping occurrences, its schedule is held up too.");
+
     public static Excuse TaskLackedMemory { get; } = new(nameof(TaskLackedMemory), "docs/operations/node.md",
         "A task that would take its workflow over that share fails with `NOT_ENOUGH_MEMORY` and is not retried.");
 

@@ -79,9 +79,10 @@ internal sealed class Application(Workload work, Transcript transcript)
     public WorksUnaidedChecker ProbeUnaided(TimeSpan from)
     {
         var unaided = new WorksUnaidedChecker(transcript);
+        Cluster.Notices.Watch += (_, notice) => unaided.OnNotice(notice);
         var overdue = SubmissionOf(Documents.Overdue());
         var isSaved = false;
-        var save = new ScheduleCommand(Caller.Namespace, "beat", ScheduleAction.Replace)
+        var save = new ScheduleCommand(Caller.Namespace, WorksUnaidedChecker.Schedule, ScheduleAction.Replace)
         {
             Timing = new("@every 10s"),
             Definition = Documents.Job(WorksUnaidedChecker.Prefix + "${{ $RUN.id }}").Definition,

@@ -1,3 +1,5 @@
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 
@@ -14,6 +16,11 @@ internal sealed class WorksUnaidedChecker(Transcript transcript) : IChecker
     /// <summary>The name of a workflow that only its timeout ends.</summary>
     public const string Overdue = "overdue";
 
+    /// <summary>The name of that schedule.</summary>
+    public const string Schedule = "beat";
+
+    private WorkflowId? _overlappedRun;
+
     public string Name => "WorksUnaided";
 
     public bool IsEventual => true;
@@ -24,7 +31,20 @@ internal sealed class WorksUnaidedChecker(Transcript transcript) : IChecker
     public bool HasTicked(Simulator cluster) =>
         transcript.Calls.Count(call => call.At > cluster.HealedAt && call.Effect?.StartsWith(Prefix, StringComparison.Ordinal) == true) > 1;
 
-    public string? FindViolation(Simulator cluster) => !HasTicked(cluster) ? "the schedule stands still"
+    public void OnNotice(Notice notice)
+    {
+        if (notice is TickOverlapped { Schedule: Schedule } tick) _overlappedRun = tick.Run;
+    }
+
+    public string? FindViolation(Simulator cluster) => !HasTicked(cluster) && !WaitsForFutureRetry(cluster) ? "the schedule stands still"
         : !HasTimedOut ? "a new workflow outlives its timeout"
         : null;
+
+    // True if ticks are skipped for a run whose retry delay started while the clock was ahead.
+    private bool WaitsForFutureRetry(Simulator cluster) =>
+        _overlappedRun is { } run
+        && cluster.UpNodes.FirstOrDefault()?.Replica?.Find(run)?.StatusOf(0) is { State: TaskState.RetryWait } status
+        && status.Timestamp.PhysicalMs > cluster.TrueMs + HybridLogicalClock.AcceptAheadMs
+        && status.Detail.RetryAtUnixMs >= status.Timestamp.PhysicalMs - HybridLogicalClock.AcceptAheadMs
+        && cluster.Excuses.Use(Excuse.RetryDelayBeganInFuture, run);
 }
