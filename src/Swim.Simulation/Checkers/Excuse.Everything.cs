@@ -23,7 +23,7 @@ internal sealed partial record Excuse
         + "for the grace period.");
 
     public static Excuse StampsInFuture { get; } = new(nameof(StampsInFuture), "docs/reference/guarantees.md",
-        "In addition, new work doesn't expire, and delays and schedules that started at a future time run late.");
+        "In addition, new work doesn't expire, and delays, retries and schedules that started at a future time run late.");
 
     public static Excuse RolledBackByHand { get; } = new(nameof(RolledBackByHand), "docs/guide/sagas.md",
         "A manual rollback runs all compensations, even if the workflow has succeeded.");
