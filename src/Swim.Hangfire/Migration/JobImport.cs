@@ -87,8 +87,8 @@ internal sealed class JobImport(SwimStorage storage)
             }
 
             var pending = new ConcurrentQueue<(string Id, string? Queue)>(batch);
-            var threads = Enumerable.Range(0, Math.Min(Threads, batch.Length)).Select(_ => Task.Factory.StartNew(
-                () => MovePending(pending, report), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+            var threads = Enumerable.Range(0, Math.Min(Threads, batch.Length))
+                .Select(_ => DedicatedThread.RunAsync(() => MovePending(pending, report)));
             Task.WhenAll(threads).GetAwaiter().GetResult();
         }
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swim.Client;
 using Swim.Client.Chores;
 using Swim.Hangfire.Startup;
 using Swim.Hangfire.Storage;
@@ -28,7 +29,7 @@ internal sealed class MigrationChore(
     public override Task<TimeSpan?> RunAsync(CancellationToken cancel) =>
         plan.Direction == MigrationDirection.None && !storage.Recurring.HasHeldChanges
             ? Task.FromResult<TimeSpan?>(null)
-            : Task.Factory.StartNew(() => RunRound(cancel), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            : DedicatedThread.RunAsync(() => RunRound(cancel));
 
     private TimeSpan? RunRound(CancellationToken cancel)
     {

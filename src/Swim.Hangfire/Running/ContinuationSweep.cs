@@ -18,8 +18,7 @@ internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup
 
     protected override string? Problem => null;
 
-    public override Task<TimeSpan?> RunAsync(CancellationToken cancel) =>
-        Task.Factory.StartNew(() => Sweep(cancel), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    public override Task<TimeSpan?> RunAsync(CancellationToken cancel) => DedicatedThread.RunAsync(() => Sweep(cancel));
 
     private TimeSpan? Sweep(CancellationToken cancel)
     {

@@ -1,3 +1,4 @@
+using Swim.Client;
 using Swim.Core.Storage;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
@@ -16,6 +17,7 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
 
     private readonly string _path = Path.GetFullPath(options.DataDirectory);
     private volatile bool _isSwapped;
+    private string? _lastAdvice;
 
     private bool IsDirectoryMissing => FileSystems.StaysMissing([.. Identity.Files.Select(disk.PathOf)]);
 
@@ -57,23 +59,32 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
     // It has a thread of its own, since waking the pool of an idle process costs several times as much as a look.
     private void Run(bool trustsLock, MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
     {
-        string? told = null;
         for (var looks = 0L; !stopping.IsCancellationRequested; looks++)
         {
-            _isSwapped = trustsLock && disk.IsLockFree();
-            if (FindLoss() is { } loss && !stopping.IsCancellationRequested)
+            try
             {
-                onFatal(new DiskException(loss));
-                return;
-            }
+                _isSwapped = trustsLock && disk.IsLockFree();
+                if (FindLoss() is { } loss && !stopping.IsCancellationRequested)
+                {
+                    onFatal(new DiskException(loss));
+                    return;
+                }
 
-            if (looks >= LooksBeforeWarning && !membership.IsReady && JoinAdvice.For(options, membership) is var why && why != told)
+                if (looks >= LooksBeforeWarning && !membership.IsReady) WarnIfAdviceChanged(JoinAdvice.For(options, membership));
+                stopping.WaitHandle.WaitOne(LookPeriod);
+            }
+            catch (Exception fault) when (OutOfMemory.Caused(fault))
             {
-                log.NotJoined(why);
-                told = why;
+                // Failing the task would need memory too, and abort the process. The next look finds whatever this one has missed.
+                Thread.Sleep(LookPeriod);
             }
-
-            stopping.WaitHandle.WaitOne(LookPeriod);
         }
+    }
+
+    private void WarnIfAdviceChanged(string advice)
+    {
+        if (advice == _lastAdvice) return;
+        log.NotJoined(advice);
+        _lastAdvice = advice;
     }
 }

@@ -1,3 +1,4 @@
+using Swim.Client;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Node.Configuration;
@@ -62,8 +63,7 @@ internal sealed class Watchdog : IDisposable
     }
 
     // The application's logger or the disk may be the very thing that hangs.
-    private static void Report(Action write) =>
-        Task.WaitAny([Task.Factory.StartNew(write, default, TaskCreationOptions.LongRunning, TaskScheduler.Default)], ReportTimeout);
+    private static void Report(Action write) => Task.WaitAny([DedicatedThread.RunAsync(write)], ReportTimeout);
 
     private void Run()
     {
