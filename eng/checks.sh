@@ -10,8 +10,8 @@
 # A check exits with 77 if this machine can't run it.
 # shellcheck disable=SC2034 # check.sh reads these variables.
 
-# 0.5.0
-readonly LAST_RELEASE=5b071e7c
+# 0.6.0
+readonly LAST_RELEASE=361c4089
 
 # These run on virtual time, so they can use whatever CPU time the checks with real clusters leave.
 readonly BACKGROUND_CHECKS=(sweeps large-clusters planted-bugs more-seeds)
