@@ -36,7 +36,7 @@ internal sealed class WorksUnaidedChecker(Transcript transcript) : IChecker
         if (notice is TickOverlapped { Schedule: Schedule } tick) _overlappedRun = tick.Run;
     }
 
-    public string? FindViolation(Simulator cluster) => !HasTicked(cluster) && !WaitsForFutureRetry(cluster) ? "the schedule stands still"
+    public string? FindViolation(Simulator cluster) => !HasTicked(cluster) && !WaitsForFutureRetry(cluster) ? "the schedule has stalled"
         : !HasTimedOut ? "a new workflow outlives its timeout"
         : null;
 
