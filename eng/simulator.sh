@@ -15,11 +15,11 @@ copy_working_tree() {
 
 # build_simulator FOLDER [OPTION...]: prints the output of the build only if it fails.
 build_simulator() {
-  dotnet build "$1/src/Swim.Simulation" -c Release -p:RunAnalyzers=false --tl:off -nologo -v:quiet "${@:2}" >"$1/build.log" 2>&1 || {
+  dotnet build "$1/tests/Swim.Simulation" -c Release -p:RunAnalyzers=false --tl:off -nologo -v:quiet "${@:2}" >"$1/build.log" 2>&1 || {
     cat "$1/build.log" >&2
     return 1
   }
 }
 
 # run_simulator FOLDER ARGUMENT...
-run_simulator() { dotnet "$1/src/Swim.Simulation/bin/Release/net10.0/swim-sim.dll" "${@:2}"; }
+run_simulator() { dotnet "$1/tests/Swim.Simulation/bin/Release/net10.0/swim-sim.dll" "${@:2}"; }

@@ -21,7 +21,7 @@ if [[ $MODE == --release ]]; then exec scripts/check.sh planted-bugs sabotage sp
 scripts/sim.sh --help >/dev/null
 WORK="$(mktemp -d)"
 trap 'rm -rf "$WORK"' EXIT
-cp -r src/Swim.Simulation/bin/Release/net10.0/. "$WORK"
+cp -r tests/Swim.Simulation/bin/Release/net10.0/. "$WORK"
 
 sweep() {
   echo "-- [$SECONDS s] scripts/sim.sh $*"

@@ -9,7 +9,7 @@ public sealed partial class InvariantsTests
     private static readonly List<Match> Rows = [.. Repository.Read("docs/internals/invariants.md").Split('\n').Select(static line => Row().Match(line)).Where(static match => match.Success)];
 
     private static readonly SortedSet<string> Checkers =
-        [.. Repository.Files("src/Swim.Simulation/Checkers", ".cs").Concat(Repository.Files("src/Swim.Simulation/Outside", ".cs"))
+        [.. Repository.Files("tests/Swim.Simulation/Checkers", ".cs").Concat(Repository.Files("tests/Swim.Simulation/Outside", ".cs"))
             .SelectMany(static file => CheckerName().Matches(Repository.Read(file))).Select(static found => found.Groups[1].Value)];
 
     private static readonly Dictionary<string, string> TestFiles = Repository.Files("tests", ".cs")

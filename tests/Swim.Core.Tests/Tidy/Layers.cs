@@ -10,7 +10,9 @@ namespace Swim.Core.Tests.Tidy;
 /// link this file: only they have the node's references.
 /// </summary>
 /// <param name="project">Its path.</param>
-/// <param name="order">Its folders, the lowest first.</param>
+/// <param name="order">
+/// Its layers, the lowest first. A layer is a folder, or several folders separated by spaces. A file belongs to the innermost listed folder.
+/// </param>
 /// <param name="hasProtos">True to refer to the built project as well, for the types that are generated. Sources go first.</param>
 internal sealed class Layers(string project, string[] order, bool hasProtos = false)
 {
@@ -35,6 +37,10 @@ internal sealed class Layers(string project, string[] order, bool hasProtos = fa
             .Select(static path => MetadataReference.CreateFromFile(path)),
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true));
 
+    private readonly Dictionary<string, int> _layerByFolder = order
+        .SelectMany(static (layer, index) => layer.Split(' ').Select(folder => (folder, index))).ToDictionary();
+
+    /// <summary>The listed folders that contain files, and the folder of each file that is in no layer.</summary>
     public IEnumerable<string> Folders => Repository.Files(project, ".cs").Select(FolderOf).Distinct().Order(StringComparer.Ordinal);
 
     /// <summary>Each use of a later folder, and each error of the compiler: a name that it cannot resolve could hide such a use.</summary>
@@ -72,7 +78,9 @@ internal sealed class Layers(string project, string[] order, bool hasProtos = fa
         return string.Concat(ImplicitUsings.Except(removed).Select(static name => $"global using {name};"));
     }
 
-    private int PlaceOf(string file) => Array.IndexOf(order, FolderOf(file));
+    private int PlaceOf(string file) => _layerByFolder.GetValueOrDefault(FolderOf(file), -1);
 
-    private static string FolderOf(string file) => file.Split('/')[2];
+    private string FolderOf(string file) =>
+        _layerByFolder.Keys.Where(folder => file.StartsWith($"{project}/{folder}/", StringComparison.Ordinal))
+            .MaxBy(static folder => folder.Length) ?? Path.GetDirectoryName(file)!;
 }

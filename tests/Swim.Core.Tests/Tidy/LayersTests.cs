@@ -8,15 +8,17 @@ public sealed class LayersTests
 {
     private static readonly string[] Order =
     [
-        "Primitives", "Clocks", "Crdt", "Workflows", "Contract", "Storage", "Ring", "Membership",
-        "Ownership", "Pools", "Cells", "Runs", "Replication", "Agreement", "Planning", "Execution", "Api", "Schedules", "Sealing",
-        "Backups", "Kernel",
+        "Primitives", "State/Clocks", "State/Crdt/BuildingBlocks", "Workflows/Language", "Contract", "State/Storage", "Placement/HashRing",
+        "Membership", "Placement/Ownership", "Scheduling/Pools", "State/Crdt State/Cells", "Workflows/Runs", "Replication",
+        "Replication/Consensus", "Scheduling/Planning Scheduling/WorkStealing", "Scheduling/Execution", "Api", "Workflows/Schedules",
+        "State/Archiving", "State/Backups", "Kernel",
     ];
 
     private static readonly Layers Core = new("src/Swim.Core", Order);
 
     [Fact]
-    public void Every_folder_has_its_place_in_the_order() => Assert.Equal(Order.Order(StringComparer.Ordinal), Core.Folders);
+    public void Every_folder_has_its_place_in_the_order() =>
+        Assert.Equal(Order.SelectMany(static layer => layer.Split(' ')).Order(StringComparer.Ordinal), Core.Folders);
 
     [Fact]
     [Trait("Speed", "Long")]
@@ -29,6 +31,6 @@ public sealed class LayersTests
     [Fact]
     [Trait("Speed", "Long")]
     public void A_use_of_a_later_folder_is_found() => Assert.Equal(
-        ["src/Swim.Core/Primitives/Planted.cs uses src/Swim.Core/Ring/HashRing.cs"],
+        ["src/Swim.Core/Primitives/Planted.cs uses src/Swim.Core/Placement/HashRing/HashRing.cs"],
         Core.FaultsOf("Primitives/Planted.cs", "class Planted { Swim.Core.Ring.HashRing ring; }"));
 }

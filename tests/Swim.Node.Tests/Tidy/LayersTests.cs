@@ -11,7 +11,7 @@ public sealed partial class LayersTests
 {
     private static readonly string[] Order =
     [
-        "Platform", "Disk", "Sealing", "Documents", "Schemas", "Secrets", "Schedules", "Configuration", "Observability", "Drawing", "Trust",
+        "Platform", "Disk", "Encryption", "Documents", "Schemas", "Secrets", "Schedules", "Configuration", "Observability", "Drawing", "Trust",
         "Transport", "Workers", "Hosting", "Calls", "Http", "Security", "Serving", "Grpc", "Mcp", "Pools", "Api", "Web", "Startup",
         "Embedding",
     ];
