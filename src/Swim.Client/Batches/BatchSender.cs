@@ -7,8 +7,9 @@ using Swim.V1;
 namespace Swim.Client.Batches;
 
 /// <summary>
-/// Stores submissions with as few calls as their number and size allow. What a batch leaves open is sent alone under the same key, so it
-/// gets the other servers, the pauses and the business keys of any submission.
+/// Submits the entries of a <c>SwimBatch</c> with as few batch calls as their number and size allow. If a batch call leaves an entry
+/// unresolved, that entry is sent again individually, with the same idempotency key. The entry then gets the failover, retries and job key
+/// lookup of an ordinary submission.
 /// </summary>
 internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 {
@@ -16,19 +17,21 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     private const int BytesMax = 4 << 20;
     private const int FailuresInARowMax = 16;
 
-    // A node answers when its slowest entry is through, and gives up on one after this time.
+    // A node responds to a batch call when its slowest entry has finished, and gives up on an entry after this time.
     private static readonly TimeSpan SlowestEntry = TimeSpan.FromSeconds(5);
 
-    // Once set, nothing more is sent alone: it would meet the same failure, each after its own pauses.
+    // The failure that made this sender give up, or null. Once it is set, entries are no longer retried individually, because each would
+    // meet the same failure after its own retry delays.
     private volatile SwimException? _givenUp;
     private int _failuresInARow;
 
-    /// <summary>One result for each, in their order. The submissions are sealed.</summary>
+    /// <summary>Returns one result for each submission, in the same order. The submissions must already be finalized.</summary>
     public async Task<BatchResult[]> SendAsync(IReadOnlyList<Submission> submissions)
     {
         var results = new BatchResult[submissions.Count];
         var requests = submissions.Select(static one => one.Request).ToList();
-        // An entry that overtook a failed one of its key would be replaced by it when the batch is submitted again.
+        // After a transient failure, later entries with the same job key aren't sent. Otherwise, submitting the batch again would let the
+        // failed, older entry replace them.
         var blocked = new BlockedKeys();
         foreach (var round in KeyOrder.RoundsOf(requests, OlderNodes.HasKeyRule))
         {
@@ -51,6 +54,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         return results;
     }
 
+    /// <summary>Splits the submissions into chunks that each fit into one batch call.</summary>
     private static IEnumerable<List<Submission>> PartsOf(IReadOnlyList<Submission> submissions)
     {
         var (part, bytes) = (new List<Submission>(), 0L);
@@ -70,6 +74,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         if (part.Count > 0) yield return part;
     }
 
+    /// <summary>Returns true if the entry got no response, or got an error that an individual submission may overcome.</summary>
     private static bool IsOpen(Submission submission, BatchResult? result) => result switch
     {
         null => true,
@@ -78,13 +83,13 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         _ => false,
     };
 
-    // A call from a clock that is ahead has to wait for its time, and says nothing about the other entries.
+    // `CALL_AHEAD` means that this entry's call ID is in the future. That entry must wait, but the error says nothing about the others.
     private static bool MayPassSoon(SwimException failure) => failure is { Retryable: true, Code: not CallIds.Ahead };
 
     private static BatchEntry EntryOf(Submission submission, SubmissionSpan span) =>
         new() { Request = submission.Request, Traceparent = span.Headers.Parent ?? "", Tracestate = span.Headers.State ?? "" };
 
-    // Each is a child of the caller's span, and not of the one before.
+    // Starting a span makes it the current one. This is undone, so that each span is a child of the caller's span, not of its predecessor.
     private static SubmissionSpan SpanOf(Submission submission)
     {
         var current = Activity.Current;
@@ -108,7 +113,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         return results!;
     }
 
-    // Null for each that got no answer.
+    // Sends the chunk in one call. The result is null for each entry that got no response.
     private async Task<BatchResult?[]> SendTogetherAsync(List<Submission> part)
     {
         var spans = part.ConvertAll(SpanOf);
@@ -126,7 +131,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         }
     }
 
-    // Null where the call as a whole has failed. A node before version 0.4 does not know it.
+    // Returns null if the call as a whole failed. For example, nodes before version 0.4 don't have this call.
     private async Task<IList<BatchAnswer>?> CallAsync(SubmitWorkflowsRequest request)
     {
         try
@@ -161,7 +166,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 
     private async Task<BatchResult> SendAloneAsync(Submission submission, BatchResult? earlier)
     {
-        // A key that is taken still has to be looked up.
+        // Even after giving up, an entry with a non-retryable error is sent, because the job that has taken its key must be looked up.
         if (_givenUp is { } last && earlier is not { Error.Retryable: false }) return earlier ?? new BatchResult(last);
         try
         {

@@ -1,6 +1,9 @@
 namespace Swim.Client.Buffers;
 
-/// <summary>Holds the current reservation of a call or an attempt. One that arrives after closing is released. Thread-safe.</summary>
+/// <summary>
+/// Holds the <c>BufferQuota</c> reservation of one API call or attempt, so that the memory is released however that work finishes. A
+/// reservation that arrives after <c>Close</c> is released immediately. This class is thread-safe.
+/// </summary>
 internal class BufferLease
 {
     private BufferQuota.Reservation? _reservation;
@@ -8,6 +11,7 @@ internal class BufferLease
 
     public BufferQuota.Reservation? Current => Volatile.Read(ref _reservation);
 
+    /// <summary>Replaces the current reservation, and releases the previous one.</summary>
     public void Keep(BufferQuota.Reservation reservation)
     {
         Interlocked.Exchange(ref _reservation, reservation)?.Dispose();

@@ -1,8 +1,9 @@
 namespace Swim.Client.Buffers;
 
 /// <summary>
-/// The part of the <see cref="MemoryBudget"/> for one kind of buffer. Waiters are served in order, and a buffer that exceeds the whole
-/// quota is admitted alone. Thread-safe.
+/// Limits the memory that one kind of buffer uses, such as a worker's large results. Callers reserve bytes before they allocate, and
+/// reservations also count toward the process's <c>MemoryBudget</c>. Waiters are served in order, and a buffer that exceeds the whole quota
+/// is admitted when nothing else is reserved. This class is thread-safe.
 /// </summary>
 internal sealed class BufferQuota(long limit)
 {
@@ -83,7 +84,7 @@ internal sealed class BufferQuota(long limit)
         reservation.Bytes = bytes;
     }
 
-    /// <summary>The bytes that one buffer counts for, until it is disposed.</summary>
+    /// <summary>Represents the bytes that one buffer uses of the quota. Disposing the reservation frees them.</summary>
     internal sealed class Reservation(BufferQuota quota) : IDisposable
     {
         private bool _isDisposed;

@@ -1,8 +1,8 @@
 namespace Swim.Client.Buffers;
 
 /// <summary>
-/// The budget that buffers and cached workflow instances share in a process. Every <see cref="BufferQuota"/> is charged to it, and the
-/// cache gets the rest. Thread-safe. Design: docs/internals/state.md.
+/// Divides one memory budget between a process's buffers and its cache of workflow method instances. Every <see cref="BufferQuota"/> is
+/// charged to the budget, and the cache gets the rest. This class is thread-safe. See docs/internals/state.md.
 /// </summary>
 internal static class MemoryBudget
 {
@@ -11,7 +11,7 @@ internal static class MemoryBudget
 
     public static long HeapLimit => Heap.Limit;
 
-    // The runtime updates these figures only when it collects, and reading them allocates.
+    // The sample is cached, because the runtime updates these figures only in a garbage collection, and reading them allocates.
     private static HeapSample Heap
     {
         get
@@ -27,7 +27,10 @@ internal static class MemoryBudget
 
     public static long GetCacheLimit() => CacheLimitOf(Heap.Limit, Heap.Used, Interlocked.Read(ref _bufferedBytes));
 
-    /// <summary>The budget is a quarter of the heap, and shrinks as the heap fills, whether with workflows or application data.</summary>
+    /// <summary>
+    /// Returns the bytes that the cache may use. The shared budget is a quarter of the heap limit, and shrinks as the heap fills, whether
+    /// with workflows or application data.
+    /// </summary>
     public static long CacheLimitOf(long heapLimit, long heapUsed, long bufferedBytes)
     {
         var budget = Math.Min(heapLimit / 4, ((heapLimit / 4 * 3) - heapUsed) / 2);

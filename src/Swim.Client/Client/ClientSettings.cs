@@ -4,9 +4,13 @@ using Swim.Client.Syntax;
 
 namespace Swim.Client;
 
-/// <summary>Reads <see cref="SwimClientOptions"/> from a program's configuration, by one table of names; without reflection, so that it can be trimmed.</summary>
+/// <summary>
+/// Binds a configuration section to <see cref="SwimClientOptions"/> for <c>AddSwimClient</c>. It uses a table of setting names instead of
+/// reflection, so that applications can be trimmed.
+/// </summary>
 internal static class ClientSettings
 {
+    /// <summary>Applies one setting. Returns null, or an error text that continues a sentence after the setting's path.</summary>
     private delegate string? Setting(IConfigurationSection given, SwimClientOptions options);
 
     private static readonly Dictionary<string, Setting> Settings = new(StringComparer.OrdinalIgnoreCase)
@@ -22,11 +26,11 @@ internal static class ClientSettings
         [nameof(SwimClientOptions.TokenFile)] = Text(static (options, text) => options.TokenFile = text),
     };
 
-    /// <summary>Sets what is given and can be read; answers with what cannot, each by its whole name in the configuration.</summary>
+    /// <summary>Applies every valid setting. Returns an error message for each other setting, with its full configuration path.</summary>
     public static IReadOnlyList<string> Apply(IConfiguration section, SwimClientOptions options)
     {
         var faults = new List<string>();
-        // A setting that is empty is one that is not given, as variables are cleared.
+        // An empty setting counts as absent, because that is how environment variables are cleared.
         foreach (var given in section.GetChildren().Where(static given => !string.IsNullOrWhiteSpace(given.Value) || given.GetChildren().Any()))
         {
             var fault = Settings.TryGetValue(given.Key, out var setting)
@@ -48,7 +52,7 @@ internal static class ClientSettings
 
     private static Setting Time(Action<SwimClientOptions, TimeSpan> set) => (given, options) =>
     {
-        // 00:05 is five minutes to .NET; a bare number would be days.
+        // `TimeSpan.TryParse` is used only for text with a colon, such as 00:05 for five minutes. It would read a bare number as days.
         var text = given.Value ?? "";
         if (!DurationReader.TryRead(text, out var time) && (!text.Contains(':', StringComparison.Ordinal) || !TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out time)))
             return $"is '{given.Value}', which is not a duration: write 5s or 00:00:05 for five seconds, 250ms for a quarter of a second";

@@ -7,20 +7,23 @@ using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client;
 
-/// <summary>What a client knows of its program, beside its options.</summary>
-/// <param name="HandlerJson">The JSON options of the program's handlers; null if it has none.</param>
-/// <param name="Nodes">The nodes in the same process; null for none.</param>
+/// <summary>
+/// Holds what a <c>SwimClient</c> knows about its application besides its options: the handlers, the enqueue hooks and any nodes in the
+/// same process. It also supplies the time and random keys, so that a test cluster can make them deterministic.
+/// </summary>
+/// <param name="HandlerJson">The JSON options of the application's handlers, or null if it has no handlers.</param>
+/// <param name="Nodes">The nodes in the same process, or null if there are none.</param>
 internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNodes? Nodes)
 {
     public static Surroundings None { get; } = new(null, null);
 
-    /// <summary>The handlers that the program has registered; null for a client without services.</summary>
+    /// <summary>Gets the application's registered handlers, or null for a client that was created without dependency injection.</summary>
     public HandlerLookup? Handlers { get; init; }
 
-    /// <summary>Adds the program's headers and failure handler to its jobs.</summary>
+    /// <summary>Gets the hooks that add the application's headers and failure handler to its jobs.</summary>
     public EnqueueHooks Hooks { get; init; } = EnqueueHooks.None;
 
-    /// <summary>The clock by which the cluster counts delays.</summary>
+    /// <summary>Gets the clock by which the cluster measures delays.</summary>
     public TimeProvider Time => Nodes?.Time ?? TimeProvider.System;
 
     public SubmitLimits SubmitLimits => Nodes?.SubmitLimits ?? SubmitLimits.Default;
@@ -32,7 +35,7 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
             Hooks = services.GetService<EnqueueHooks>() ?? EnqueueHooks.None,
         };
 
-    /// <summary>A key that nothing else has.</summary>
+    /// <summary>Returns a random string to use as an idempotency key, request ID or event ID.</summary>
     public string NewKey() => NewGuid().ToString("N");
 
     /// <inheritdoc cref="ILocalNodes.NewKeyIn"/>
@@ -41,28 +44,30 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
     public Guid NewGuid() => Nodes?.NewGuid() ?? Guid.NewGuid();
 }
 
-/// <summary>The node of an application, or the simulated nodes of a test.</summary>
+/// <summary>
+/// Gives a client access to the nodes in its own process: an application's embedded node, or the simulated nodes of a test cluster.
+/// </summary>
 internal interface ILocalNodes
 {
-    /// <summary>The name of their cluster, which is known before they start.</summary>
+    /// <summary>Gets the name of the nodes' cluster, which is known before they start.</summary>
     string Cluster { get; }
 
-    /// <summary>False while reading the options of the client may start a node, or wait for one.</summary>
+    /// <summary>Gets whether the nodes have started. Until then, reading the client's options may start a node or wait for one.</summary>
     bool HasStarted { get; }
 
     TimeProvider Time { get; }
 
     SubmitLimits SubmitLimits { get; }
 
-    /// <summary>What to say in place of the usual advice where no server answers; null for nothing.</summary>
+    /// <summary>Gets the advice that replaces the usual one in the error message when no server responds, or null.</summary>
     string? WhyNoneAnswers { get; }
 
     /// <summary>The schedule changes that wait for startup, or null if these nodes start on demand.</summary>
     Jobs.EarlySchedules? EarlySchedules => null;
 
     /// <summary>
-    /// Calls that server without a socket, until the client is <paramref name="closed"/>. Null where a client with these options has to
-    /// connect.
+    /// Returns an invoker that calls the server without a socket, until <paramref name="closed"/> is cancelled. Returns null if a client
+    /// with these options must connect over the network.
     /// </summary>
     CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed);
 
@@ -71,15 +76,20 @@ internal interface ILocalNodes
     /// <summary>Returns a random idempotency key. The key decides where a workflow is stored, so a node may prefer some.</summary>
     string NewKeyIn(string @namespace, bool isBatchedJob) => NewGuid().ToString("N");
 
-    /// <summary>Has that called whenever a member comes, goes or changes. It must return at once. Simulated nodes never call it.</summary>
+    /// <summary>
+    /// Registers a callback for when a member joins, leaves or changes. The callback must return immediately. Simulated nodes never call
+    /// it.
+    /// </summary>
     void OnMembersChanged(Action react)
     {
     }
 }
 
-/// <summary>The nodes of a test, which serve no calls about the cluster.</summary>
+/// <summary>Identifies the nodes of a test cluster. They don't serve the cluster API, so they offer the member list directly.</summary>
 internal interface ISimulatedNodes
 {
-    /// <summary>The members as that node sees them, or else the next that is up. It is null while none is.</summary>
+    /// <summary>
+    /// Returns the members as seen by the specified node or, if it is down, by the next node that is up. Returns null if no node is up.
+    /// </summary>
     V1.GetMembersResponse? MembersAt(int node);
 }

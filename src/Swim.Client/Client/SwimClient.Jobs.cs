@@ -49,7 +49,9 @@ public sealed partial class SwimClient
         return OlderNodes.AwaitAsync(moved, "how to move a job");
     }
 
-    /// <summary>Sends a cancel that has its call ID. The request is changed if a node offers another one.</summary>
+    /// <summary>
+    /// Sends a cancellation that already has a call ID. If a node offers another call ID, this method updates the request and resends it.
+    /// </summary>
     internal Task<CancelByKeyResponse> SendCancelAsync(CancelByKeyRequest request, CancellationToken cancel)
     {
         var cancelled = CallIds.SendInOrderAsync(

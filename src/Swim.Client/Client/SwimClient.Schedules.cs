@@ -26,7 +26,7 @@ public sealed partial class SwimClient
         return await SaveScheduleAsync(request, [.. request.Headers.Keys], cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Saves a schedule. A change to a header that is not in <paramref name="explicitHeaders"/> gets a warning.</summary>
+    /// <summary>Saves a schedule. Logs a warning if that changes a header that isn't in <paramref name="explicitHeaders"/>.</summary>
     internal async Task<Schedule> SaveScheduleAsync(
         CreateScheduleRequest request, IEnumerable<string> explicitHeaders, CancellationToken cancel)
     {
@@ -140,7 +140,7 @@ public sealed partial class SwimClient
             (to, call) => new Schedules.SchedulesClient(to).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);
     }
 
-    /// <summary>The schedules that the running applications declare in a namespace.</summary>
+    /// <summary>Lists the schedules that running applications declare in code for a namespace.</summary>
     internal Task<ListDeclarationsResponse> ListDeclarationsAsync(string @namespace, CancellationToken cancel) => _caller.CallAsync(
         (to, call) => new Workers.WorkersClient(to).ListDeclarationsAsync(new() { Namespace = @namespace }, call), TimeSpan.Zero, cancel);
 

@@ -170,6 +170,8 @@ public sealed partial class SwimClient : IDisposable
             var sent = request.CallId.Length == 0 ? _caller.SubmitAsync(request, span, cancel) : SendInOrderAsync(request, span, cancel);
             var submitted = await sent.ConfigureAwait(false);
             span.Succeeded(submitted.WorkflowId);
+
+            // A generated key can only have been used by this call's own retries, so the workflow isn't a duplicate.
             submitted.Existing &= !submission.HasDrawnKey;
             return submitted;
         }
@@ -457,7 +459,8 @@ public sealed partial class SwimClient : IDisposable
         while (await stream.NextAsync(cancel).ConfigureAwait(false)) yield return stream.Current;
     }
 
-    // The node that is asked asks all others, twice where it must know first what they have, and gives each of them 5 s.
+    // The extra time for calls that the receiving node passes on to all other members. The node may need two rounds, the first to learn
+    // what the members have, and it allows 5 seconds for each.
     private static readonly TimeSpan KeyRounds = TimeSpan.FromSeconds(10);
 
     /// <summary>Lists the encryption keys that each member has for membership packets.</summary>

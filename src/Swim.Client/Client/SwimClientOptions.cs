@@ -59,16 +59,19 @@ public sealed record SwimClientOptions
     /// </remarks>
     public JsonSerializerOptions? Json { get; set; }
 
-    /// <summary>If set, a server that has no TLS is called in clear text, without the token, and this is told.</summary>
+    /// <summary>
+    /// Gets a callback that permits calling a server without TLS, or null. Such a server is called in clear text and without the token, and
+    /// the callback receives its address.
+    /// </summary>
     internal Action<ServerAddress>? OnClearText { get; init; }
 
-    /// <summary>Measures the timeouts of calls and followers, and the pauses between their tries.</summary>
+    /// <summary>Gets the clock that measures timeouts and retry delays.</summary>
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>The default of <see cref="Servers"/>.</summary>
+    /// <summary>Gets the default value of <see cref="Servers"/>.</summary>
     internal static IReadOnlyList<ServerAddress> ThisMachine { get; } = [new("127.0.0.1", ServerAddress.DefaultPort)];
 
-    /// <summary>The servers that were set, else those in the token.</summary>
+    /// <summary>Gets the servers to call: those that the application has set, or else those in the token, or else the default.</summary>
     internal IReadOnlyList<ServerAddress> ServersInUse =>
         ReferenceEquals(Servers, ThisMachine) && Credential.Of(this)?.Token.Servers is { Count: > 0 } named ? named : Servers;
 
@@ -147,7 +150,7 @@ public sealed record SwimClientOptions
         }
     }
 
-    // Options end up in logs; the token must not.
+    // Replaces the record's generated output, because options get logged and the token must not be.
     private bool PrintMembers(StringBuilder builder)
     {
         var times = Times().Select(static time => $"{time.Name} = {time.Value}");

@@ -98,7 +98,7 @@ public static class SwimClientRegistration
         public ValidateOptionsResult Validate(string? name, SwimClientOptions options) => ResultOf(options.Validate());
     }
 
-    // What could not be read left no trace in the options.
+    // Binds the section again to find its errors, because a setting that can't be parsed leaves no trace in the options.
     private sealed class SettingsValidation(IConfiguration section) : IValidateOptions<SwimClientOptions>
     {
         public ValidateOptionsResult Validate(string? name, SwimClientOptions options) => ResultOf(ClientSettings.Apply(section, new SwimClientOptions()));

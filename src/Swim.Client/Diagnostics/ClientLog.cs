@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client;
 
-/// <summary>What a client writes to the program's log.</summary>
+/// <summary>
+/// Defines the log messages of <c>SwimClient</c>, mainly about failing servers and about values that don't survive serialization.
+/// </summary>
 internal static partial class ClientLog
 {
     [LoggerMessage(2001, LogLevel.Warning, "{Server} failed: {Code}: {Detail}")]

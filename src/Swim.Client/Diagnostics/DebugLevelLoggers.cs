@@ -2,7 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client;
 
-/// <summary>Lowers the gRPC library's log entries to Debug. It logs every failed call, which the client retries or throws anyway.</summary>
+/// <summary>
+/// Wraps the application's logger factory to lower the gRPC library's log entries to Debug. The library logs every failed call, although
+/// the client retries the call or throws an exception anyway.
+/// </summary>
 internal sealed class DebugLevelLoggers(ILoggerFactory loggers) : ILoggerFactory
 {
     public ILogger CreateLogger(string categoryName) => new Logger(loggers.CreateLogger(categoryName));

@@ -4,7 +4,10 @@ using Swim.Client.Jobs;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>Carries the baggage of the caller's <see cref="Activity"/> to the handler, in the format of W3C Baggage.</summary>
+/// <summary>
+/// Implements <c>PropagateBaggage</c>. It carries the baggage of the caller's <see cref="Activity"/> to the handler, in a job header with
+/// the W3C Baggage format.
+/// </summary>
 internal static class BaggageHeader
 {
     public const string Name = "baggage";
@@ -14,7 +17,7 @@ internal static class BaggageHeader
 
     public static void Write(EnqueuedJob job)
     {
-        // Baggage belongs to one trace, which the ticks of a schedule do not continue.
+        // Baggage belongs to one trace, and the runs of a schedule don't continue that trace.
         if (job.IsSchedule) job.Headers.Remove(Name);
         else if (TextOf(Activity.Current?.Baggage ?? []) is { Length: > 0 } text) job.Headers[Name] = text;
     }
@@ -22,7 +25,7 @@ internal static class BaggageHeader
     public static async Task RestoreAsync(TaskContext task, Func<Task> next)
     {
         var text = task.Headers.GetValueOrDefault(Name, "");
-        // An attempt has no span unless somebody listens to the source.
+        // An attempt has an activity only if something listens to Swim's activity source. Without one, the baggage needs its own.
         using var own = text.Length > 0 && Activity.Current is null ? StartActivity(task) : null;
         foreach (var entry in text.Split(',', StringSplitOptions.TrimEntries))
         {

@@ -3,7 +3,15 @@ using Swim.Client.Jobs;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>The outcome of running the <c>OnEnqueue</c> callbacks on a copy of a job, so that scopes can be compared.</summary>
+/// <summary>
+/// Holds the outcome of running the application's <c>OnEnqueue</c> callbacks on a copy of a job, with the services of one dependency
+/// injection scope. <c>EnqueueHooks</c> compares the outcomes for several scopes to find out which scope has the caller's state, such as
+/// its tenant.
+/// </summary>
+/// <remarks>
+/// <c>Error</c> is the exception that a callback threw, if any. <c>ScopedService</c> is the first service that a callback resolved and that
+/// isn't a singleton.
+/// </remarks>
 internal sealed record CallbackTrial(Dictionary<string, string?> Headers, Exception? Error, Type? ScopedService)
 {
     public static CallbackTrial Run(List<EnqueueCallback> callbacks, EnqueuedJob job, GuessedScope scope)
@@ -23,8 +31,8 @@ internal sealed record CallbackTrial(Dictionary<string, string?> Headers, Except
     }
 
     /// <summary>
-    /// Returns whether the application has put anything into this scope that differs from the outer one. The other two trials are of empty
-    /// scopes. A header that differs between those, such as a timestamp, proves nothing.
+    /// Returns true if the application has put state into this scope that differs from the outer scope. The other two arguments are dry
+    /// runs in empty scopes. A header that differs even between those, such as a timestamp, is ignored.
     /// </summary>
     public bool Overrides(CallbackTrial outer, CallbackTrial emptyBefore, CallbackTrial emptyAfter)
     {
@@ -32,10 +40,11 @@ internal sealed record CallbackTrial(Dictionary<string, string?> Headers, Except
         return DifferencesFrom(emptyBefore).Except(emptyAfter.DifferencesFrom(emptyBefore)).Intersect(DifferencesFrom(outer)).Any();
     }
 
+    /// <summary>Returns the names of the headers whose values differ between the two dry runs.</summary>
     public IEnumerable<string> DifferencesFrom(CallbackTrial other) =>
         Headers.Keys.Union(other.Headers.Keys).Where(name => Headers.GetValueOrDefault(name) != other.Headers.GetValueOrDefault(name));
 
-    /// <summary>Gives the job these headers, or rethrows the callback's exception.</summary>
+    /// <summary>Replaces the job's headers with those of this dry run, or rethrows the callback's exception.</summary>
     public void ApplyTo(EnqueuedJob job)
     {
         if (Error is not null) ExceptionDispatchInfo.Throw(Error);

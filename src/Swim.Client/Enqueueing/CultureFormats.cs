@@ -10,7 +10,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>Describes, as a JSON object, how a culture differs from the stock culture of the same name.</summary>
+/// <summary>
+/// Describes, as a JSON object, how a customized culture differs from the stock culture of the same name, and rebuilds the culture from
+/// that description. <c>CultureHeaders</c> sends the description with a job.
+/// </summary>
 internal static class CultureFormats
 {
     private const string NameKey = nameof(CultureInfo.Name);
@@ -25,19 +28,22 @@ internal static class CultureFormats
         TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
     };
 
-    /// <summary>Returns null if there is no difference.</summary>
+    /// <summary>Returns the differences as JSON, or null if there are none.</summary>
     public static string? Describe(CultureInfo culture, CultureInfo stock) =>
         ReferenceEquals(culture, stock) ? null
         : culture.IsReadOnly ? OfReadOnly.GetOrAdd(culture, Compare, stock)
         : Compare(culture, stock);
 
-    /// <summary>Returns null if the description is malformed, or needs a calendar that the stock culture doesn't offer.</summary>
+    /// <summary>
+    /// Returns the stock culture with the described changes. Returns null if the description is malformed, or needs a calendar that the
+    /// stock culture doesn't offer.
+    /// </summary>
     public static CultureInfo? TryApply(string description, CultureInfo stock)
     {
         try
         {
             if (JsonNode.Parse(description) is not JsonObject changes) return null;
-            // A call can override the culture's name in its headers, and the formats don't apply to that culture.
+            // The caller can override the header with the culture's name. The description then belongs to another culture, and is ignored.
             if ((string?)changes[NameKey] != stock.Name) return stock;
             if (WithCalendar(stock, (string?)changes[CalendarKey] ?? NameOf(stock.DateTimeFormat.Calendar)) is not { } culture) return null;
             foreach (var part in PartsOf(culture))

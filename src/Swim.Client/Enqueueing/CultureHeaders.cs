@@ -5,7 +5,10 @@ using Swim.Client.Jobs;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>Carries the caller's culture and UI culture to the handler, including customized formats.</summary>
+/// <summary>
+/// Implements <c>PropagateCulture</c>. It writes the caller's culture and UI culture, including customized formats, into a job's headers,
+/// and restores them before the handler runs.
+/// </summary>
 internal sealed class CultureHeaders
 {
     private const string Culture = "swim-culture";
@@ -13,17 +16,20 @@ internal sealed class CultureHeaders
     private const string Formats = "swim-culture-formats";
     private const string UIFormats = "swim-ui-culture-formats";
 
-    // The value of UIFormats if it would repeat that of Formats.
+    // The value that the `UIFormats` header has if it would otherwise repeat the `Formats` header.
     private const string SameFormats = "=";
     private const int WarningsMax = 16;
 
-    // The runtime caches every culture forever, and names can come from web requests.
+    // Limits the cultures that aren't predefined. The runtime caches every culture forever, and names can come from web requests.
     private const int CustomNamesMax = 256;
 
     private readonly ConcurrentDictionary<string, CultureInfo> _customNames = new();
     private readonly ConcurrentDictionary<string, bool> _warned = new();
 
-    /// <summary>Returns the headers that are dropped, in this order, if a job has no room for them. Named cultures stay.</summary>
+    /// <summary>
+    /// Returns the headers that may be dropped, in this order, if a job's headers exceed their limits. A header that names a culture other
+    /// than the invariant culture is never dropped.
+    /// </summary>
     public static IEnumerable<string> OptionalIn(IDictionary<string, string?> headers)
     {
         if (headers.ContainsKey(UIFormats)) yield return UIFormats;
@@ -73,7 +79,7 @@ internal sealed class CultureHeaders
 
     private void Write(IDictionary<string, string?> headers, string nameHeader, string formatsHeader, CultureInfo culture)
     {
-        // A process without culture data has only the invariant culture, and must pass on the one that it has inherited.
+        // A process without culture data has only the invariant culture. It must pass on the culture that its own job was enqueued with.
         if (culture.Name.Length == 0 && headers.TryGetValue(nameHeader, out var inherited) && Find(inherited ?? "") is null) return;
         headers[nameHeader] = culture.Name;
         if (FormatsOf(culture) is { } formats) headers[formatsHeader] = formats;

@@ -2,13 +2,16 @@ using System.Collections.Concurrent;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>The attempt whose handler is running. Disposing releases it, because work that a handler has started can outlive it.</summary>
+/// <summary>
+/// Refers to the attempt whose handler is running, so that <c>EnqueueHooks</c> can pass the attempt's headers on to the jobs that the
+/// handler enqueues. Disposing clears the reference, because work that a handler has started can outlive the attempt.
+/// </summary>
 internal sealed class CurrentAttempt(TaskContext context) : IDisposable
 {
     private volatile TaskContext? _context = context;
     private ConcurrentDictionary<string, bool>? _cancelledKeys;
 
-    /// <summary>Null once the attempt has ended.</summary>
+    /// <summary>Gets the attempt's context, or null once the attempt has finished.</summary>
     public TaskContext? Context => _context;
 
     public void AddCancelledKey(string key)
@@ -17,8 +20,8 @@ internal sealed class CurrentAttempt(TaskContext context) : IDisposable
     }
 
     /// <summary>
-    /// Returns the workflow that a new job with this key continues, if both have the key. A handler that has cancelled the key itself
-    /// wants to start over, so its job continues nothing.
+    /// Returns the ID of the running workflow, to send with a new job that has this job key. If both have the key, the node treats them as
+    /// a chain that one cancellation stops. Returns null if the handler has cancelled the key itself, because it then wants to start over.
     /// </summary>
     public string? OriginFor(string key) => _cancelledKeys?.ContainsKey(key) == true ? null : _context?.WorkflowId;
 

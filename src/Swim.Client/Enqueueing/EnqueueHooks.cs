@@ -8,11 +8,24 @@ using Swim.V1;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>One call of <c>OnEnqueue</c>.</summary>
+/// <summary>Holds a callback that was registered with <c>OnEnqueue</c>, and the service collection that it was added to.</summary>
 internal sealed record EnqueueCallback(Action<EnqueuedJob, IServiceProvider> Invoke, IServiceCollection Registrations);
 
-/// <summary>Adds headers and the failure handler to what a program enqueues.</summary>
-/// <param name="root">The program's services, outside of any scope. It is null for a client without services.</param>
+/// <summary>
+/// Adds headers and the failure handler to the jobs, flows and schedules that an application submits. Headers come from the running
+/// attempt, from the <c>OnEnqueue</c> callbacks and from the call's options, which take precedence.
+/// </summary>
+/// <remarks>
+/// The callbacks need a dependency injection scope, for example to read the tenant. They get the first of these that exists:
+/// <list type="number">
+/// <item>The scope of an enclosing <c>EnqueueScope</c> block.</item>
+/// <item>The scope of the <c>ISwimJobs</c> or database context that is enqueueing.</item>
+/// <item>The scope of the running attempt or web request.</item>
+/// <item>A new, empty scope.</item>
+/// </list>
+/// <para>The last two are guesses, so a warning is logged if a callback reads a scoped service from them.</para>
+/// </remarks>
+/// <param name="root">The application's root service provider, or null for a client that was created without dependency injection.</param>
 internal sealed class EnqueueHooks(IServiceProvider? root)
 {
     private const string NoRoom = "the other headers leave no room for it. Pass large values as arguments";
@@ -37,20 +50,25 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     private HashSet<Type> Singletons => field ??= GuessedScope.SingletonsIn(_callbacks[0].Registrations);
 
-    /// <summary>Makes this the attempt that the caller's code enqueues for, until the result is disposed.</summary>
+    /// <summary>
+    /// Makes this attempt the ambient one for everything that its handler enqueues, until the returned object is disposed.
+    /// </summary>
     public IDisposable Enter(TaskContext attempt)
     {
         EnqueueScope.Suppress();
         return _attempt.Value = new(attempt);
     }
 
-    /// <summary>Warns if a failure report makes a schedule run. Failures of a schedule's runs are always reported.</summary>
+    /// <summary>
+    /// Warns if the handling of a failure report sets or triggers a schedule. A schedule's failed runs are always reported, so that could
+    /// loop forever.
+    /// </summary>
     public void OnScheduleStarted(string name)
     {
         if (Attempt is { IsPartOfReport: true } attempt) _warnings.ReportsMayRepeat(attempt.HandlerName, name);
     }
 
-    /// <summary>Notes that the program cancels a key, directly or through the outbox.</summary>
+    /// <summary>Records that the application is cancelling a job key, directly or through the outbox.</summary>
     public void OnCancelled(string key)
     {
         _attempt.Value?.AddCancelledKey(key);
@@ -58,8 +76,9 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     }
 
     /// <summary>
-    /// Completes the request of a job or flow. <paramref name="scope"/> is that of the caller, if it has one. With
-    /// <paramref name="inheritsScope"/>, the surrounding job or request takes its place if nothing has been set in it.
+    /// Adds headers and the failure handler to the request of a job or flow. <paramref name="scope"/> is the caller's scope, if it has one.
+    /// With <paramref name="inheritsScope"/>, the scope of the surrounding attempt or web request is used instead, unless the application
+    /// has set something in the caller's scope.
     /// </summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
     public Submission Apply(Submission submission, HandlerLookup handlers, IServiceProvider? scope = null, bool inheritsScope = false)
@@ -106,7 +125,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         if (Attempt is { IsPartOfReport: true }) AddIfItFits(request.Headers, ReportHeaders.Descendant, "1", "a document");
     }
 
-    /// <summary>Completes a schedule that is set at run time.</summary>
+    /// <summary>Adds headers and the failure handler to a schedule that is set at run time.</summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
     public void Apply(
         CreateScheduleRequest request, HandlerLookup handlers, IServiceProvider? scope, IReadOnlyDictionary<string, string>? headers = null)
@@ -126,6 +145,10 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     private static string SubjectOf(EnqueuedJob job) => job.IsSchedule ? "a schedule" : job.Name;
 
+    /// <summary>
+    /// Returns the failure handler's name, and adds the header with its concurrency limit. Returns an empty string if there is no failure
+    /// handler, or if the job calls that handler itself.
+    /// </summary>
     private string FailureHandlerFor(string? name, IDictionary<string, string> headers, HandlerLookup handlers)
     {
         if (_failureHandler?.SettingsIn(handlers) is not { } handler || handler.Name == name) return "";
@@ -146,7 +169,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         foreach (var (name, value) in Attempt?.Headers ?? HeaderRules.None) job.Headers[name] = value;
         foreach (var (name, value) in given) job.Headers[name] = value;
         if (_callbacks.Count > 0) RunCallbacks(job, given, ExplicitScope ?? scope, inheritsScope && ExplicitScope is null);
-        // What a call sets itself must win, or a job for another tenant would run as the caller's.
+        // Headers from the call's options must win over the callbacks. Otherwise, a job for another tenant would run as the caller's
+        // tenant.
         foreach (var (name, value) in given) job.Headers[name] = value;
         foreach (var header in CultureHeaders.OptionalIn(job.Headers))
         {
@@ -158,7 +182,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     private void RunCallbacks(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope, bool inheritsScope)
     {
-        // A factory's context, or a service that a singleton holds, has only the root, where scoped services must not be created.
+        // A database context from a factory, or a service that a singleton holds, has only the root provider. Scoped services must not be
+        // created there.
         if (scope is not null && scope.GetService<IServiceProvider>() != root)
         {
             if (inheritsScope && OuterScope is { } around && around != scope) ChooseScope(job, given, scope, around).ApplyTo(job);
@@ -181,7 +206,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         }
     }
 
-    // Applications open an inner scope to switch tenants, but also just to get a second context. Only the callbacks can tell these apart.
+    // Applications open an inner scope to switch tenants, but also just to get a second database context. Only dry runs of the callbacks
+    // can tell these cases apart.
     private CallbackTrial ChooseScope(
         EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider innerScope, IServiceProvider outerScope)
     {

@@ -30,7 +30,9 @@ public sealed class EnqueueScope : IDisposable
         Hooks = services.GetService<EnqueueHooks>();
     }
 
-    /// <summary>Gets the innermost open scope. Background work can keep the execution context of one that has been disposed.</summary>
+    /// <summary>
+    /// Gets the innermost scope that isn't disposed. Background work can keep an execution context that refers to a disposed scope.
+    /// </summary>
     internal static EnqueueScope? Current
     {
         get

@@ -4,10 +4,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>Warns about calls that may not do what their author expects. Each warning is logged once per subject.</summary>
+/// <summary>
+/// Logs warnings about enqueue calls that may not do what their author expects. Each kind of warning is logged once per subject, such as a
+/// handler or flow.
+/// </summary>
 internal sealed partial class EnqueueWarnings(ILogger log)
 {
-    // Names of flows can be generated at run time.
+    // Bounds the memory and the log, because the names of flows can be generated at run time.
     private const int SubjectsMax = 256;
 
     private readonly ConcurrentDictionary<(string Kind, string Subject), bool> _logged = new();

@@ -2,7 +2,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>Wraps a scope that may not be the caller's, and records whether that matters. It doesn't matter for singletons.</summary>
+/// <summary>
+/// Wraps the service provider that <c>OnEnqueue</c> callbacks get when the caller's real scope is unknown. It records whether a callback
+/// resolves anything other than a singleton, because only then can the choice of scope matter.
+/// </summary>
 internal sealed class GuessedScope(IServiceProvider inner, HashSet<Type> singletons) : IKeyedServiceProvider
 {
     /// <summary>Gets the first resolved service that another scope might have provided differently.</summary>

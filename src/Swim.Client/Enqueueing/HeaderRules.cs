@@ -4,7 +4,10 @@ using Swim.Client.Jobs;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>Checks headers as a node would, so that a call throws instead of leaving an outbox row that no node accepts.</summary>
+/// <summary>
+/// Validates a job's headers with the same rules as a node. The enqueue call then throws, instead of leaving an outbox row that no node
+/// accepts.
+/// </summary>
 internal static class HeaderRules
 {
     private const int CountMax = 64;
@@ -13,7 +16,7 @@ internal static class HeaderRules
 
     public static IReadOnlyDictionary<string, string> None => ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Returns the headers that have a value.</summary>
+    /// <summary>Validates the job's headers, and returns those whose value isn't null.</summary>
     /// <exception cref="ArgumentException">A name is not valid, or the headers are too many or too large.</exception>
     public static Dictionary<string, string> Checked(EnqueuedJob job)
     {
@@ -22,7 +25,7 @@ internal static class HeaderRules
         return headers;
     }
 
-    /// <summary>Does the same, and puts them into an empty map.</summary>
+    /// <summary>Validates headers, and copies those whose value isn't null into <paramref name="headers"/>, which must be empty.</summary>
     public static void AddChecked(IDictionary<string, string> headers, IEnumerable<KeyValuePair<string, string?>> given, string job)
     {
         var bytes = 0L;

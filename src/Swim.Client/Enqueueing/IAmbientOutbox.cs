@@ -2,13 +2,16 @@ using Swim.V1;
 
 namespace Swim.Client.Enqueueing;
 
-/// <summary>An outbox for callers that have a <c>TransactionScope</c> but no database context. Each call uses a new context.</summary>
+/// <summary>
+/// Writes to the transactional outbox for callers that have a <c>TransactionScope</c> but no database context, such as the Hangfire
+/// adapter. Swim.EntityFrameworkCore implements it, with a new context for each call.
+/// </summary>
 internal interface IAmbientOutbox
 {
     /// <summary>The type of the database context.</summary>
     Type Context { get; }
 
-    /// <summary>Saves finished requests in the ambient transaction.</summary>
+    /// <summary>Saves submissions that are ready to send as outbox rows, in the ambient transaction.</summary>
     /// <exception cref="NotSupportedException">The context wouldn't take part in the transaction.</exception>
     void Add(IEnumerable<(Guid Row, Submission Submission)> rows);
 

@@ -3,10 +3,15 @@ using System.Reflection;
 
 namespace Swim.Client;
 
-/// <summary>Looks into the lambdas of jobs and flows.</summary>
+/// <summary>
+/// Provides methods that inspect and evaluate parts of the expression trees with which applications describe jobs and flow steps.
+/// </summary>
 internal static class Lambdas
 {
-    /// <summary>The value of a part that uses no parameter. The usual forms are read by reflection, which is much faster.</summary>
+    /// <summary>
+    /// Evaluates an expression that uses no lambda parameter. Common forms are evaluated by reflection, which is much faster than compiling
+    /// them.
+    /// </summary>
     public static object? Evaluate(Expression part) => part switch
     {
         ConstantExpression constant => constant.Value,
@@ -19,14 +24,15 @@ internal static class Lambdas
         _ => Compute(part),
     };
 
-    /// <summary>The part without the conversions around it.</summary>
+    /// <summary>Removes the built-in casts around an expression.</summary>
     public static Expression Unwrap(Expression part) =>
         part is UnaryExpression { NodeType: ExpressionType.Convert, Method: null } cast ? Unwrap(cast.Operand) : part;
 
-    /// <summary>Tells whether a part is a constant, a captured variable, or a member of one.</summary>
+    /// <summary>Returns true if the expression is a constant, a captured variable, or a member of either.</summary>
     public static bool IsCaptured(Expression part) =>
         part is ConstantExpression || (part is MemberExpression { Expression: { } owner } && IsCaptured(owner));
 
+    /// <summary>Returns true if the expression refers to any of the parameters.</summary>
     public static bool Uses(Expression part, params IReadOnlyCollection<ParameterExpression> parameters)
     {
         var search = new Search(parameters);
@@ -40,7 +46,7 @@ internal static class Lambdas
     private static bool TakesValues(MethodBase method) =>
         Array.TrueForAll(method.GetParameters(), static one => one.ParameterType is { IsByRef: false, IsByRefLike: false });
 
-    // A null owner is left to the interpreter, which throws what C# would.
+    // If the instance is null, the expression is compiled instead, so that it throws the same exception as in C#.
     private static object? Read(MemberExpression member)
     {
         var owner = member.Expression is null ? null : Evaluate(member.Expression);
@@ -60,7 +66,7 @@ internal static class Lambdas
     private static object? Compute(Expression part) =>
         Expression.Lambda<Func<object?>>(Expression.Convert(part, typeof(object))).Compile(preferInterpretation: !HasSpan(part))();
 
-    // C# 14 binds array.Contains(x) to a method of spans, which the interpreter cannot run.
+    // C# 14 binds `array.Contains(x)` to a span method, which the expression interpreter can't run.
     private static bool HasSpan(Expression part)
     {
         var search = new SpanSearch();

@@ -1,6 +1,9 @@
 namespace Swim.Client.Enqueueing;
 
-/// <summary>The headers that control failure reports. Design: docs/internals/jobs.md.</summary>
+/// <summary>
+/// Defines the internal headers that control failure reports. A failure report is the job that calls the application's failure handler when
+/// another job has failed permanently. See docs/internals/jobs.md.
+/// </summary>
 internal static class ReportHeaders
 {
     /// <summary>Marks work that descends from a failure report, and therefore must not cause another one.</summary>
@@ -15,7 +18,10 @@ internal static class ReportHeaders
             ? headers.Where(static header => header.Key is not (Descendant or Limit)).ToDictionary()
             : headers;
 
-    /// <summary>Returns the value of <see cref="Limit"/>, or null if there is no limit. The member <c>*</c> is the whole failure.</summary>
+    /// <summary>
+    /// Returns the value for the <see cref="Limit"/> header, or null if the handler has no limit. The member <c>*</c> means that the limit
+    /// is keyed by the whole <c>JobFailure</c>.
+    /// </summary>
     public static string? LimitOf(SwimTaskAttribute handler)
     {
         if (handler.Concurrency <= 0) return null;

@@ -6,39 +6,52 @@ using Swim.V1;
 
 namespace Swim.Client;
 
-/// <summary>A request that is ready to be sent, with what only its client needs to know.</summary>
+/// <summary>
+/// Wraps the request that submits a job, flow or document, together with information that only the client needs. Every way of enqueueing
+/// creates one, and calls <c>Finalized</c> before it sends the request.
+/// </summary>
 internal sealed partial record Submission(SubmitWorkflowRequest Request)
 {
     private const int KeyBytesMax = 255;
 
-    /// <summary>The name of the workflow; null where only its document tells it.</summary>
+    /// <summary>Gets the workflow's name, or null for a YAML or JSON document, which the client doesn't parse.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Names that the same work had before, or will have.</summary>
+    /// <summary>Gets the handler's other names. A stored run with one of these names counts as the same kind of work.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>True where the key names one run of this name, whatever the document and the input are now.</summary>
+    /// <summary>
+    /// Gets whether the idempotency key is a business key: a job key with the default rule. Such a key identifies one run with this name,
+    /// even if the document or the input has changed since.
+    /// </summary>
     public bool HasBusinessKey { get; init; }
 
-    /// <summary>What its client has found doubtful in it.</summary>
+    /// <summary>Gets the warnings that the client found while it wrote the document.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The headers that the options of its call have set. They reach the request together with those of the program.</summary>
+    /// <summary>
+    /// Gets the headers from the call's options. <c>EnqueueHooks</c> adds them to the request, together with the application's headers.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
-    /// <summary>The trace in which it was made, where it is sent later.</summary>
+    /// <summary>Gets the trace context in which the submission was created, if it is sent later, as from the outbox.</summary>
     public TraceHeaders Trace { get; init; }
 
-    /// <summary>True where its client has drawn the key: then the workflow is new, whichever try was the first to arrive.</summary>
+    /// <summary>
+    /// Gets whether the client generated the idempotency key. If so, the workflow is new even if a retry finds it already stored.
+    /// </summary>
     public bool HasDrawnKey { get; private init; }
 
-    /// <summary>True where the request was made for this submission, so that it needs no copy.</summary>
+    /// <summary>Gets whether the request was created for this submission, so that it can be modified without being cloned.</summary>
     public bool OwnsRequest { get; init; }
 
-    // Its request is its own already, and keeps a call ID that a node has offered for all later tries.
+    // A finalized submission isn't cloned again, so a call ID that a node has offered stays in its request for all later tries.
     private bool IsSealed { get; init; }
 
-    /// <summary>With a key and a request of its own: every try must say the same, whatever the caller does meanwhile.</summary>
+    /// <summary>
+    /// Returns a submission with a private request that has an idempotency key and, if it needs one, a call ID. Every retry must send the
+    /// same request, even if the caller modifies the original in the meantime.
+    /// </summary>
     public Submission Sealed(Surroundings surroundings, bool isInBatch = false)
     {
         ArgumentNullException.ThrowIfNull(Request, "request");
@@ -59,7 +72,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         return this with { Request = request, HasDrawnKey = HasDrawnKey || isDrawn, IsSealed = true };
     }
 
-    /// <summary>The handle for a node's answer.</summary>
+    /// <summary>Creates the handle for a node's response to this submission.</summary>
     public WorkflowHandle HandleOf(SwimClient client, SubmitWorkflowResponse submitted) =>
         new(client, submitted.WorkflowId, Request.Namespace)
         {
@@ -68,7 +81,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
             Warnings = submitted.Warnings.Count == 0 ? Warnings : [.. Warnings, .. submitted.Warnings],
         };
 
-    /// <summary>Why a text cannot be a business key; null if it can, and for no key.</summary>
+    /// <summary>Returns an error message if the text isn't a valid job key. Returns null if it is valid or null.</summary>
     public static string? FaultInKey(string? key) => key is null
         || (Encoding.UTF8.GetByteCount(key) is > 0 and <= KeyBytesMax && !key.Any(char.IsControl))
             ? null
@@ -82,7 +95,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         throw new ArgumentException($"A key has 1 to {KeyBytesMax} bytes and no control characters. Pass the Key of the job.", nameof(key));
     }
 
-    /// <summary>Stores the workflow, or gives the run that has its business key.</summary>
+    /// <summary>Submits the workflow. If a run with the same name already has its business key, returns that run instead.</summary>
     public Task<WorkflowHandle> StartAsync(SwimClient client, CancellationToken cancel) =>
         HasBusinessKey ? StartOrFindAsync(client, cancel) : client.StartAsync(this, cancel);
 
@@ -94,7 +107,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         }
         catch (SwimException taken) when (taken.Code == "KEY_TAKEN" && HolderOf(taken) is { } holder)
         {
-            // A run that is deleted has no name any more. Its tombstone is as durable as it was.
+            // A deleted run has no name left to compare. Its tombstone is as durable as the run was.
             var run = await HeadOfAsync(client, holder, cancel).ConfigureAwait(false);
             if (run is not null && run.Name != Name && !Aliases.Contains(run.Name))
                 throw TakenByOther(Request.IdempotencyKey, Name, run, taken);
@@ -102,7 +115,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         }
     }
 
-    // Nodes before 0.4 name it only in the text.
+    // Returns the ID of the workflow that has the key. Nodes before version 0.4 report that ID only in the message.
     private static string? HolderOf(SwimException taken) =>
         taken.Holder ?? (WorkflowId().Match(taken.Message) is { Success: true } id ? id.Value : null);
 
@@ -123,7 +136,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         }
     }
 
-    /// <summary>Returns the error for a key that another kind of work has.</summary>
+    /// <summary>Creates the error for a job key that belongs to a different handler or flow.</summary>
     public static SwimException TakenByOther(string key, string? name, Workflow run, SwimException? inner)
     {
         var message = $"The key '{key}' belongs to workflow {run.WorkflowId}, which is '{run.Name}' and not '{name}'. "

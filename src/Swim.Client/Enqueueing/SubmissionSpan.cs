@@ -4,7 +4,10 @@ using Swim.Client.Handlers;
 
 namespace Swim.Client;
 
-/// <summary>The span of a submission. The attempts of the workflow become its children.</summary>
+/// <summary>
+/// Represents the tracing span of a submission. Its trace context is sent with the request, so that the spans of the workflow's attempts
+/// become its children.
+/// </summary>
 internal sealed class SubmissionSpan : IDisposable
 {
     private static readonly ActivitySource Source = new(AttemptTelemetry.Name);
@@ -12,7 +15,9 @@ internal sealed class SubmissionSpan : IDisposable
     private readonly Activity? _span;
     private readonly TraceHeaders _headers;
 
-    /// <summary>Continues <paramref name="earlier"/> if that has a trace, else the current one.</summary>
+    /// <summary>
+    /// Starts the span as a child of <paramref name="earlier"/> if that has a trace, and otherwise of the current activity.
+    /// </summary>
     public SubmissionSpan(string? name, TraceHeaders earlier)
     {
         var parent = ActivityContext.TryParse(earlier.Parent, earlier.State, isRemote: true, out var context) ? context : default;
@@ -20,10 +25,10 @@ internal sealed class SubmissionSpan : IDisposable
         _headers = _span is null && parent != default ? earlier : TraceHeaders.Current;
     }
 
-    /// <summary>The trace that its workflow continues.</summary>
+    /// <summary>Gets the trace context that the workflow continues.</summary>
     public TraceHeaders Headers => _headers;
 
-    /// <summary>The options of one try, with the trace.</summary>
+    /// <summary>Adds the trace context to the options of a gRPC call.</summary>
     public CallOptions AddTo(CallOptions call)
     {
         if (_headers.Parent is null) return call;
@@ -40,13 +45,13 @@ internal sealed class SubmissionSpan : IDisposable
     public void Dispose() => _span?.Dispose();
 }
 
-/// <summary>A W3C trace context; both parts are null without one.</summary>
+/// <summary>Holds the two headers of a W3C trace context. Both are null if there is no trace.</summary>
 internal readonly record struct TraceHeaders(string? Parent, string? State)
 {
     public const string ParentName = "traceparent";
     public const string StateName = "tracestate";
 
-    /// <summary>What the program's propagator would send along with a request now.</summary>
+    /// <summary>Gets the headers that the application's propagator would add to an outgoing request now.</summary>
     public static TraceHeaders Current
     {
         get

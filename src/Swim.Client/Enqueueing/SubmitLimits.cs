@@ -1,10 +1,12 @@
 namespace Swim.Client;
 
-/// <summary>The limits within which a client submits to its nodes.</summary>
-/// <param name="WaitMs">How long a submission that wants the result waits for it in the same call.</param>
-/// <param name="Concurrency">How many entries of a batch are under way at once, where they are sent singly.</param>
+/// <summary>
+/// Specifies how a client submits workflows. Nodes in the client's own process can replace the defaults through <c>ILocalNodes</c>.
+/// </summary>
+/// <param name="WaitMs">How long <c>SwimClient.RunAsync</c> asks the node to wait for the result within the submit call.</param>
+/// <param name="Concurrency">The number of a batch's entries that can be in progress at once, when they are sent individually.</param>
 internal sealed record SubmitLimits(int WaitMs, int Concurrency)
 {
-    // The wait is short, since it is a part of each try's time, and a node that stands still should be left soon.
+    // The wait is short, because it is added to each try's timeout, and the client should soon fail over from a node that hangs.
     public static SubmitLimits Default { get; } = new(WaitMs: 1_000, Concurrency: 16);
 }

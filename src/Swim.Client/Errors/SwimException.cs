@@ -53,12 +53,14 @@ public sealed class SwimException : Exception
     /// </summary>
     public string? Holder { get; init; }
 
-    /// <summary>With <c>CALL_OUT_OF_ORDER</c>, the call ID with which to repeat the request.</summary>
+    /// <summary>Gets the call ID with which to repeat the request after a <c>CALL_OUT_OF_ORDER</c> error.</summary>
     internal string? OfferedCallId { get; init; }
 
     /// <summary>Gets the run at which to repeat the call, if a workflow method has continued as a new run.</summary>
     internal string? Successor { get; init; }
 
-    /// <summary>True where the connection of some try broke during the call.</summary>
+    /// <summary>
+    /// Gets or sets whether a node may have received the request, for example because the connection broke during one of the tries.
+    /// </summary>
     internal bool MayHaveArrived { get; set; }
 }

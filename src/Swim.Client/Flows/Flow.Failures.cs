@@ -61,6 +61,8 @@ public static partial class Flow
             Undo = (input, output, options) =>
             {
                 var json = options.Json;
+
+                // A step that didn't succeed has no output, so the compensation then receives the output type's default value.
                 var none = Contract.DefaultOf(typeof(TOut), json)?.ToJsonString();
                 var given = new Contract(typeof(FlowUndo<TIn, TOut>), json).Build(
                     (nameof(FlowUndo<,>.Input), input),

@@ -146,7 +146,7 @@ public static partial class Flow
         return flow.Then(new Flow<TOut, Either<TNext, TOut>>((input, json) =>
         {
             var awaited = eventOf(input, json);
-            // With 'until', a rejection ends the wait as any other payload does.
+            // With the `until` field, a payload that is a rejection completes the wait like any other payload, instead of failing it.
             var wait = new PlannedTask("event", [], _ => awaited.Write().With("until", "true"));
             var came = new Port(shape([input.Value, wait.Output.Value], json), [wait]).AsCase<TNext, TOut>(isLeft: true, json);
             var missed = input.AsCase<TNext, TOut>(isLeft: false, json);
@@ -158,6 +158,9 @@ public static partial class Flow
         }));
     }
 
+    /// <summary>
+    /// Adds a task that waits for a delay or a time. The returned port passes the input on unchanged when that task finishes.
+    /// </summary>
     private static Port PassAfter(Port input, string field, Wire value) => new(
         input.Value, [new PlannedTask("delay", input.After, _ => new() { ["wait_for"] = new JsonObject { [field] = value.Write() } })]);
 

@@ -22,7 +22,10 @@ public class Flow<TIn, TOut>
 
     internal Flow(Flow<TIn, TOut> flow, Term cleanUp) => (_term, _cleanUps) = (flow._term, [.. flow._cleanUps, cleanUp]);
 
-    /// <summary>For use in a larger flow. There, a clean-up would come later than it is written.</summary>
+    /// <summary>
+    /// Gets the untyped flow, for use in a larger flow. It throws if this flow has cleanup steps, because they would run at the end of the
+    /// whole workflow instead of where they are written.
+    /// </summary>
     internal Term Term => _cleanUps.Count == 0 ? _term : throw new InvalidOperationException(
         "A flow with Finally cannot be a part of another: its clean-up runs when the workflow ends. Call Finally on the whole flow.");
 

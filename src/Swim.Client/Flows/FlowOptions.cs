@@ -81,13 +81,13 @@ public sealed record FlowOptions
 
     internal static FlowOptions Default { get; } = new();
 
-    /// <summary>Finds the handlers of the steps.</summary>
+    /// <summary>Gets the lookup that resolves the steps' lambdas to handlers.</summary>
     internal HandlerLookup Handlers { get; private init; } = HandlerLookup.None;
 
-    /// <summary>Is told what the flow says and its author probably did not mean, while its document is written.</summary>
+    /// <summary>Gets a callback for warnings about probable mistakes in the flow, which are found while its document is written.</summary>
     internal Action<string>? OnWarning { get; init; }
 
-    /// <summary>Why the keys cannot be used; null if they can.</summary>
+    /// <summary>Gets an error message if the key options are invalid, or null.</summary>
     internal string? FaultInKey => this switch
     {
         { Key: not null, IdempotencyKey.Length: > 0 } => "Set Key or IdempotencyKey, not both.",
@@ -95,11 +95,11 @@ public sealed record FlowOptions
         _ => Submission.FaultInKey(Key),
     };
 
-    /// <summary>These options, for a run that the program with those handlers starts.</summary>
+    /// <summary>Returns a copy of these options for a run that an application with the specified handlers starts.</summary>
     internal FlowOptions For(HandlerLookup handlers) =>
         this with { Handlers = handlers, PassNullRecords = PassNullRecords ?? string.IsNullOrEmpty(Key ?? IdempotencyKey) };
 
-    /// <summary>These options, with the JSON of the client unless they have their own.</summary>
+    /// <summary>Returns these options with the client's JSON options, unless they have their own.</summary>
     internal FlowOptions For(ClientJson client) =>
         ReferenceEquals(Json, UsualJson) && client.Chosen is { } chosen ? this with { Json = chosen } : this;
 }

@@ -110,11 +110,15 @@ public static class FlowRuns
     internal static string PayloadOf<T>(SwimClient client, T payload, FlowOptions? options = null) =>
         WithPlainVerdict(client.Json.With((options ?? FlowOptions.Default).For(client.Json).Json).Write(payload, typeof(T)));
 
+    /// <summary>
+    /// Compiles a flow and serializes its input into a submission. <c>constants</c>, if given, serializes the constants in the flow's
+    /// lambdas instead of <c>json</c>.
+    /// </summary>
     internal static Submission Write<TIn, TOut>(
         Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json, HandlerLookup handlers, ValueJson? constants = null)
     {
         if (options.FaultInKey is { } fault) throw new ArgumentException(fault, nameof(options));
-        // An output type without JSON is refused before anything runs.
+        // This throws if the output type can't be serialized, so that the error comes before anything runs.
         options.Json.GetTypeInfo(typeof(TOut));
         var warnings = new List<string>();
         var request = new V1.SubmitWorkflowRequest
@@ -136,7 +140,7 @@ public static class FlowRuns
         };
     }
 
-    // Nodes before 0.4 know a rejection only by 'approved' in lower case.
+    // Copies a member such as `Approved` to `approved`, because nodes before version 0.4 recognize a rejection only by the lowercase name.
     private static string WithPlainVerdict(string payload)
     {
         const string Verdict = "approved";

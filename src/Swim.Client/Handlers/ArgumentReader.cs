@@ -9,7 +9,8 @@ using Swim.V1;
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// Makes the inputs of a handler from the arguments of its task, or tells the author of the workflow why they do not fit.
+/// Deserializes a task's JSON arguments into the parameter values of its handler. If they don't match, it fails the attempt with a message
+/// that tells the workflow's author why.
 /// </summary>
 internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson json)
 {
@@ -17,8 +18,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
 
     private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
 
-    /// <summary>A value for each input.</summary>
-    /// <exception cref="TaskFailedException">The arguments do not fit.</exception>
+    /// <summary>Returns a value for each of the handler's inputs.</summary>
+    /// <exception cref="TaskFailedException">The arguments don't match the handler's parameters.</exception>
     public object?[] Read(IgnoredArguments ignored)
     {
         if (handler.Inputs.All.Count == 0 && task.ArgumentsJson is "" or "{}") return [];
@@ -28,7 +29,7 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         return values;
     }
 
-    // IgnoredArguments warns about the top level.
+    // Warns about nested members that deserialization drops. `IgnoredArgumentLog` covers the top level.
     private void WarnOfNestedMembers(JsonElement arguments)
     {
         if (task.ArgumentsJson.LastIndexOf('{') <= 0) return;
@@ -75,7 +76,7 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         }
     }
 
-    // Gives null where the arguments say that the record is null.
+    // Returns the record's JSON without the null marker, or null if the marker says that the record is null.
     private string? RecordJson()
     {
         if (!task.ArgumentsJson.Contains(HandlerInputs.NullMark, StringComparison.Ordinal)) return task.ArgumentsJson;
@@ -127,7 +128,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
             .Select(static one => (JsonElement?)one.Value).FirstOrDefault();
     }
 
-    // As for the constructor of a record: a parameter is required unless it has a default or is nullable.
+    // Returns the value for an absent argument. As in a record's constructor, a parameter is required unless it has a default value or is
+    // nullable.
     private object? InPlaceOf(ParameterInfo parameter, string name)
     {
         if (parameter.HasDefaultValue) return DefaultOf(parameter);
@@ -139,7 +141,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     private IEnumerable<(string Name, Type Type)> Parameters() =>
         handler.Inputs.All.Select(parameter => (HandlerInputs.NameOf(parameter, json.Options), parameter.ParameterType));
 
-    // During a rollout, another version of the handler may be able to read them.
+    // The error is retryable for jobs and for steps of workflow methods, because during a rollout, another version of the handler may be
+    // able to read the arguments.
     private TaskFailedException Unfit(string why, IEnumerable<(string Name, Type Type)> takes, Exception? cause)
     {
         var list = string.Join(", ", takes.Select(static one => $"{one.Name} ({NameOf(one.Type)})"));

@@ -2,7 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Copies what is logged during an attempt, by whatever logger, into that attempt's log.</summary>
+/// <summary>
+/// Provides the logger that copies everything that an application logs during an attempt into that attempt's log, which is stored with the
+/// job. The current attempt is found through an <c>AsyncLocal</c>.
+/// </summary>
 [ProviderAlias("Swim")]
 internal sealed class AttemptLogs : ILoggerProvider, ILogger
 {
@@ -11,12 +14,13 @@ internal sealed class AttemptLogs : ILoggerProvider, ILogger
     private volatile bool _isUsed;
     private bool _hasWarned;
 
-    /// <summary>The attempt that the calling code belongs to.</summary>
+    /// <summary>Gets the outbox of the attempt that the calling code belongs to.</summary>
     public AsyncLocal<AttemptOutbox?> Current { get; } = new();
 
     /// <summary>
-    /// Says what to do if the application's logging does not use this provider: once in its log, and in that of the current attempt.
-    /// Call it after a line of that level was <paramref name="written"/>, since Serilog asks its providers for loggers only then.
+    /// Logs advice if the application's logging bypasses this provider: once in the application's log, and each time in the current
+    /// attempt's log. Call this method after an entry of the level <paramref name="written"/> was logged, because Serilog asks its
+    /// providers for loggers only then.
     /// </summary>
     public void HintIfBypassed(ILogger log, LogLevel written)
     {

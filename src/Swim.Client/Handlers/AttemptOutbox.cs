@@ -6,22 +6,25 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// What an attempt has to say and its node has not been sent. Of progress and checkpoints only the latest counts, and of the log its end,
-/// so a handler never waits and memory is bounded. Safe for any thread.
+/// Buffers the messages that a running attempt has for its node: log entries, progress, checkpoints and the outcome. Only the latest
+/// message of each kind and the tail of the log are kept, so a handler never waits and memory is bounded. This class is thread-safe, and is
+/// unrelated to the EF Core outbox.
 /// </summary>
-/// <param name="token">The attempt's.</param>
-/// <param name="wake">Called when there is something to <see cref="Take"/>.</param>
+/// <param name="token">The token by which the node identifies the attempt.</param>
+/// <param name="wake">Called when there are messages to <see cref="Take"/>.</param>
 internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 {
     private const int TextLengthMax = 8 * 1024;
     private const int LogLengthMax = 80 * 1024;
     private const int EntryLength = 16;
+
+    /// <summary>The minimum time between two sends of log entries or progress.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
     private readonly Queue<AttemptLog> _log = new();
 
-    // One of each kind, the end last.
+    // The latest message of each kind, with the outcome last. Sent messages are kept, so that they can be sent again after a reconnect.
     private readonly List<(WorkerMessage Message, bool IsSent)> _latest = new(1);
     private readonly long _begun = Stopwatch.GetTimestamp();
     private WorkerMessage? _end;
@@ -33,7 +36,7 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     private long _dropped;
     private bool _isAwake;
 
-    /// <summary>Reads the journal where there is no connection to ask on, as in a test cluster.</summary>
+    /// <summary>Gets a function that reads the journal directly if there is no connection, as in a test cluster.</summary>
     public Func<ReadJournal, Task<JournalPage>>? Journal { get; init; }
 
     /// <summary>Gets or sets the code with which the node cancelled the attempt. Set it before cancelling the token.</summary>
@@ -41,14 +44,18 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     public bool RanOutOfMemory { get; set; }
 
-    /// <summary>Gets the lease that counts the result until the node has stored it. It is null in a test cluster.</summary>
+    /// <summary>
+    /// Gets the lease that accounts for the result's memory until the node has stored the result. It is null in a test cluster.
+    /// </summary>
     public BufferLease? Result { get; init; }
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begun);
 
     public TimeSpan SinceProgress => Elapsed - _progressAt;
 
-    /// <summary>No longer than a node reads: a message that is too large would end the stream of all attempts.</summary>
+    /// <summary>
+    /// Truncates text to the length that a node reads. An oversized message would close the stream that all attempts share.
+    /// </summary>
     public static string Cut(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
 
     public void Progress(double fraction, string message) =>
@@ -61,6 +68,8 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
         lock (_lock)
         {
             _extendedToMs = Math.Max(_extendedToMs, Elapsed.TotalMilliseconds + time.TotalMilliseconds);
+
+            // This is a placeholder. `Complete` fills in the remaining time when the message is sent.
             Keep(new WorkerMessage { ExtendMs = 0 });
         }
     }
@@ -78,7 +87,7 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
         }
     }
 
-    /// <summary>Asks for a page of the run's journal. A new connection is asked again, until there is an answer.</summary>
+    /// <summary>Requests a page of the run's journal. The request is repeated on each new connection until there is a response.</summary>
     public Task<JournalPage> ReadJournalAsync(ReadJournal read)
     {
         if (Journal is not null) return Journal(read);
@@ -103,21 +112,21 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
         }
     }
 
-    /// <summary>The attempt has ended. Nothing that it says afterwards counts.</summary>
+    /// <summary>Queues the attempt's outcome. Later log entries and progress are ignored.</summary>
     public void End(WorkerMessage end)
     {
         lock (_lock) Put(_end = end);
         wake(this);
     }
 
-    /// <summary>There is a new connection: its node knows nothing of the attempt.</summary>
+    /// <summary>Queues the latest messages again for a new connection, whose node knows nothing about the attempt.</summary>
     public void Repeat()
     {
         lock (_lock) MarkAll(isSent: false);
         wake(this);
     }
 
-    /// <summary>What is to be sent, the end last.</summary>
+    /// <summary>Returns the unsent messages, with the outcome last, and marks them as sent.</summary>
     public List<WorkerMessage> Take()
     {
         lock (_lock)

@@ -14,7 +14,8 @@ using Swim.V1;
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// Runs one attempt: its scope, its log, its input and output. Whatever happens, it gives the message that ends the attempt.
+/// Runs one attempt in a worker. It creates the dependency injection scope and the log scope, reads the arguments, calls the middleware and
+/// the handler, and serializes the result. It converts the handler's result or exception into the outcome message for the node.
 /// </summary>
 internal sealed class AttemptRunner(
     HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry,
@@ -82,7 +83,7 @@ internal sealed class AttemptRunner(
         {
             outbox.RanOutOfMemory = OutOfMemory.Caused(fault);
 
-            // Whatever a handler throws is the end of its attempt, never of the worker.
+            // A handler's exception must fail only its attempt, never the worker.
             var end = EndOf(task, fault, stop.IsCancellationRequested);
             if (end.Failure is not null) span?.AddException(fault);
             return end;
@@ -92,7 +93,7 @@ internal sealed class AttemptRunner(
     private static TaskFailedException Permanent(string code, string message, Exception? cause = null) =>
         new(code, message, cause) { Retryable = false };
 
-    // A node before version 0.5 does not know the flag, and takes this for a failure with a retry time.
+    // A node before version 0.5 doesn't know the `Snooze` flag, and treats this as a failure with a retry delay.
     private static WorkerMessage EndOf(TaskSnoozedException snooze) => new()
     {
         Failure = new AttemptFailure
@@ -104,12 +105,14 @@ internal sealed class AttemptRunner(
         },
     };
 
-    // The services that a handler uses stop before its token is cancelled, so until then only its own verdict is a failure. A handler
-    // whose result is refused has returned, and must not run again.
+    // Decides whether an exception during shutdown is an interruption instead of a failure. A handler's services stop before its token is
+    // cancelled, so until then, only a `TaskFailedException` is a real failure. After that, only a rejected result is, because that handler
+    // has returned and must not run again.
     private static bool IsInterruption(TaskFailedException? own, bool isStopped) =>
         own is null || (isStopped && own.Code is not ("RESULT_TOO_LARGE" or "INVALID_RESULT" or "INVALID_WORKFLOW"));
 
-    // Libraries answer a cancelled token with exceptions of their own. And a timeout of HttpClient looks like a cancel, and is none.
+    // The token decides whether the attempt was stopped, not the exception's type. Libraries react to a cancelled token with their own
+    // exceptions, and an `HttpClient` timeout looks like a cancellation but isn't one.
     private WorkerMessage EndOf(Assignment task, Exception fault, bool isStopped)
     {
         var own = fault as TaskFailedException;
@@ -138,7 +141,7 @@ internal sealed class AttemptRunner(
         var json = type == typeof(void) ? "" : await WriteAsync(task, value, type, context).ConfigureAwait(false);
         if (DocumentOf(task, result) is not { } document) return new WorkerMessage { OutputJson = json };
         var child = new ChildWorkflow { Document = document, InputJson = json };
-        // A message that is too large would end the stream of all attempts.
+        // An oversized message would close the stream that all attempts share.
         return child.CalculateSize() <= OutputBytesMax ? new WorkerMessage { Workflow = child } : throw Permanent(
             "RESULT_TOO_LARGE", $"The workflow and its input have {child.CalculateSize()} bytes, and {OutputBytesMax} are allowed.");
     }
@@ -151,7 +154,7 @@ internal sealed class AttemptRunner(
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // Getters of constants may throw anything. The handler has had its effect, so it must not run again.
+            // The getters of the flow's constants may throw anything. The handler has already had its effect, so it must not run again.
             throw Permanent("INVALID_WORKFLOW", $"The flow that {task.Tool} returned is not valid: {fault.Message}", fault);
         }
     }
@@ -178,7 +181,7 @@ internal sealed class AttemptRunner(
     private Task<WorkerMessage> CallMiddlewareAsync(int layer, Assignment task, TaskContext context) =>
         handlers.Middleware[layer].RunAsync(context, () => CallFromAsync(layer + 1, task, context).AsTask());
 
-    // The result is written inside the middleware, because the body of an iterator or a query runs only then.
+    // The result is serialized inside the middleware, because the body of an iterator or a query runs only then.
     private async ValueTask<WorkerMessage> CallHandlerAsync(Assignment task, TaskContext context)
     {
         var handler = handlers[task.Tool];
@@ -195,7 +198,7 @@ internal sealed class AttemptRunner(
             : new() { OutputJson = await WriteAsync(task, output, handler.Output!, context).ConfigureAwait(false) };
     }
 
-    // The handler has had its effect, so its outcome stands whatever a service throws now.
+    // The handler has already had its effect, so an exception from disposing a service doesn't change the outcome.
     private async ValueTask CloseAsync(AsyncServiceScope scope, Assignment task)
     {
         try
@@ -233,7 +236,8 @@ internal sealed class AttemptRunner(
         Outbox = outbox,
     };
 
-    // Waiting for memory must not make the attempt time out, because its handler would then run again.
+    // Returns the time until the attempt's timeout or heartbeat timeout. Waiting for memory must not exceed it, because the handler would
+    // then run again.
     private TimeSpan TimeLeftOf(Assignment task, AttemptOutbox outbox)
     {
         var left = task.TimeoutMs > 0 ? TimeSpan.FromMilliseconds(task.TimeoutMs) - outbox.Elapsed : TimeSpan.MaxValue;
@@ -268,7 +272,7 @@ internal sealed class AttemptRunner(
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             lease?.Release();
-            // The body of an iterator or a query is a part of the handler, though it runs only now.
+            // An iterator or a query is part of the handler although it runs only now, so its exception is an ordinary failure.
             if (trail.OfSequence(fault) is { } own) ExceptionDispatchInfo.Throw(own);
             // Getters may throw anything. The handler has had its effect, so it must not run again.
             var message = $"{task.Tool} returned a {output.GetType().Name}, which cannot be written as JSON. 'swim logs' shows why.";

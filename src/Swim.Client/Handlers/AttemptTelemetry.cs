@@ -4,7 +4,10 @@ using Swim.V1;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>The span and the metrics of each attempt, under the name <c>Swim</c>.</summary>
+/// <summary>
+/// Records the tracing span and the metrics of each attempt that a worker runs. The activity source and the meter are both named
+/// <c>Swim</c>.
+/// </summary>
 internal sealed class AttemptTelemetry : IDisposable
 {
     public const string Name = "Swim";
@@ -32,7 +35,7 @@ internal sealed class AttemptTelemetry : IDisposable
         return span;
     }
 
-    /// <summary>Records how the attempt has ended. <paramref name="begun"/> is a timestamp of <see cref="Stopwatch"/>.</summary>
+    /// <summary>Records an attempt's outcome and duration. <paramref name="begun"/> is a <see cref="Stopwatch"/> timestamp.</summary>
     public void End(Assignment task, Activity? span, long begun, WorkerMessage end)
     {
         var tool = ToolOf(task);
@@ -56,7 +59,7 @@ internal sealed class AttemptTelemetry : IDisposable
 
     private Activity? StartSpan(Assignment task)
     {
-        // Without a parent it would belong to the worker's own connection.
+        // If the task has no trace context, the span must not become a child of the worker's own connection.
         Activity.Current = null;
         var state = task.Tracestate.Length > 0 ? task.Tracestate : null;
         var parent = ActivityContext.TryParse(task.Traceparent, state, isRemote: true, out var context) ? context : default;

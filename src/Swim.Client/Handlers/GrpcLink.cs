@@ -7,10 +7,14 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Reaches one of the servers by <c>Workers.Connect</c>.</summary>
+/// <summary>
+/// Connects a standalone worker to a node through the <c>Workers.Connect</c> gRPC stream. Each new connection goes to the next server in
+/// the list.
+/// </summary>
 internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink, IDisposable
 {
-    // Workers with the same list spread over its nodes. Each failure is logged once, by the worker.
+    // The list is shuffled, so that workers with the same list spread over the nodes. gRPC's logging is off, because the worker logs each
+    // failure itself.
     private readonly ServerPool _pool =
         new([.. options.Value.ServersInUse.Shuffle()], Credential.Of(options.Value), NullLoggerFactory.Instance);
 
@@ -49,7 +53,7 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
         }
     }
 
-    // Throws only where the fault is not the stream's: of that, reading gives the reason.
+    // Throws only if producing a message fails. If the stream fails, `ReadAsync` reports the reason.
     private static async Task WriteAsync(
         IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationTokenSource over)
     {
@@ -68,7 +72,7 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
         }
         catch
         {
-            // A worker that only listens would take tasks and never answer.
+            // Close the connection. Otherwise, the worker would keep receiving tasks without ever reporting results.
             await over.CancelAsync().ConfigureAwait(false);
             throw;
         }

@@ -3,11 +3,14 @@ using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>A method that runs a task, and how to call it.</summary>
-/// <param name="task">Its name and defaults.</param>
-/// <param name="origin">What messages call it.</param>
-/// <param name="method">The method, or <c>Invoke</c> of a delegate.</param>
-/// <param name="target">Gives the object to call it on.</param>
+/// <summary>
+/// Represents a method or delegate that runs tasks, and invokes it by reflection. It supplies the <c>TaskContext</c> and
+/// <c>CancellationToken</c> parameters, and awaits the result. Workflow methods are represented in the same way.
+/// </summary>
+/// <param name="task">The attribute with the handler's name and default settings.</param>
+/// <param name="origin">The text that identifies the handler in error messages.</param>
+/// <param name="method">The method, or a delegate's <c>Invoke</c> method.</param>
+/// <param name="target">Returns the object to call the method on.</param>
 internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo method, Func<IServiceProvider, object?> target)
 {
     private readonly Type[] _parameters = [.. method.GetParameters().Select(static parameter => parameter.ParameterType)];
@@ -20,33 +23,35 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private PropertyInfo? _result;
     private int _version;
 
-    /// <summary>Its names and its own settings. Reading them creates no service.</summary>
+    /// <summary>Gets the handler's names and its directly declared settings. Reading them creates no service.</summary>
     public SwimTaskAttribute Declared => task;
 
-    /// <summary>The settings that count, with those of the class behind an interface.</summary>
+    /// <summary>Gets the effective settings, including those on the class that implements an interface.</summary>
     public SwimTaskAttribute Settings => Source?.Settings ?? task;
 
-    /// <summary>Null for a lambda.</summary>
+    /// <summary>Gets the class method that the handler comes from, or null for a delegate.</summary>
     public ClassHandler? Source { get; init; }
 
-    /// <summary>The version of a workflow method: the highest that one of its marks has.</summary>
+    /// <summary>Gets the version of a workflow method, which is the highest version among its attributes.</summary>
     public int Version => _version != 0 ? _version : _version = Settings.Version;
 
     public string Origin => origin;
 
     public MethodInfo Method => method;
 
-    /// <summary>The parameters that the runtime does not fill.</summary>
+    /// <summary>Gets the parameters that receive the task's arguments.</summary>
     public HandlerInputs Inputs { get; init; } = new(method.GetParameters());
 
-    /// <summary>The output of its task; null for nothing.</summary>
+    /// <summary>
+    /// Gets the type of the task's output, without any <c>Task</c> or <c>TaskResult</c> wrapper, or null if there is no output.
+    /// </summary>
     public Type? Output => typeof(ITaskResult).IsAssignableFrom(Returned) ? Returned.GenericTypeArguments[0] : Returned;
 
     public Type? Returned => IsAwaited ? _awaited : method.ReturnType == typeof(void) ? null : method.ReturnType;
 
     public bool IsAwaited => _asTask is not null || _isTask;
 
-    /// <summary>A lambda as a handler. The names and defaults of its parameters are those of the method behind the delegate.</summary>
+    /// <summary>Creates a handler for a delegate. The parameter names and defaults come from the method behind the delegate.</summary>
     public static Handler Of(SwimTaskAttribute task, Delegate lambda)
     {
         var invoke = lambda.GetType().GetMethod(nameof(Action.Invoke))!;
@@ -57,10 +62,10 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
         };
     }
 
-    /// <summary>Calls it with a value for each input, and gives its output.</summary>
+    /// <summary>Calls the handler with a value for each input, and returns its output.</summary>
     public async ValueTask<object?> CallAsync(object?[] inputs, TaskContext context)
     {
-        // One that blocks would take a thread of the pool, which heartbeats need.
+        // A synchronous handler gets its own thread. If it blocked a thread pool thread, it could delay heartbeats.
         if (!IsAwaited) return await OnOwnThreadAsync(inputs, context).ConfigureAwait(false);
         var running = AsTask(Invoke(inputs, context));
         await running.ConfigureAwait(false);

@@ -7,42 +7,42 @@ using Swim.Client.Values;
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// The parameters of a handler that take the arguments of its task. A single record takes them all, as its properties. Any other
-/// parameter takes the argument of its name.
+/// Describes a handler's inputs, which are the parameters that receive the task's JSON arguments. If the only input is a record, the
+/// arguments are that record's properties. Otherwise, each input receives the argument with its name.
 /// </summary>
 internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
 {
-    /// <summary>The argument that is true where the single record is null, which its properties cannot say.</summary>
+    /// <summary>The name of an extra argument that is true if the single record is null, which its properties can't express.</summary>
     public const string NullMark = "swim-null";
 
-    /// <summary>The only argument where the single record comes whole, because its members cannot be the arguments.</summary>
+    /// <summary>The name of the only argument when the single record is passed whole, because its members can't be the arguments.</summary>
     public const string WholeValue = "swim-value";
 
     private ArgumentNames? _names;
 
-    /// <summary>Other declarations of the method, whose names for the parameters a caller may have used.</summary>
+    /// <summary>Gets the method's declarations in interfaces and base classes. A caller may have used their parameter names.</summary>
     public IReadOnlyList<MethodInfo> Contracts { get; init; } = [];
 
     public IReadOnlyList<ParameterInfo> All { get; } = [.. parameters.Where(static parameter => IsInput(parameter.ParameterType))];
 
-    /// <summary>True where members of these names, as arguments, would be taken for a null or a whole value.</summary>
+    /// <summary>Returns true if arguments with these names would be mistaken for the null marker or for a whole value.</summary>
     public static bool AreReserved(IReadOnlyCollection<string> names) => names.Contains(NullMark) || names.SequenceEqual([WholeValue]);
 
-    /// <summary>False for what the runtime fills.</summary>
+    /// <summary>Returns false for the parameter types that the worker supplies itself.</summary>
     public static bool IsInput(Type type) => type != typeof(TaskContext) && type != typeof(CancellationToken);
 
-    /// <summary>True where the parameter is declared with a question mark.</summary>
+    /// <summary>Returns true if the parameter is declared as nullable.</summary>
     public static bool IsNullable(ParameterInfo parameter) =>
         new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.Nullable;
 
-    /// <summary>The name of a parameter's argument.</summary>
+    /// <summary>Returns the JSON name of a parameter's argument.</summary>
     public static string NameOf(ParameterInfo parameter, JsonSerializerOptions json) =>
         json.PropertyNamingPolicy?.ConvertName(parameter.Name ?? "") ?? parameter.Name ?? "";
 
-    /// <summary>The type of the single record; null where the arguments go by name.</summary>
+    /// <summary>Returns the type of the single record, or null if the arguments are matched to parameters by name.</summary>
     public Type? RecordFor(JsonSerializerOptions json) => All is [{ ParameterType: var type }] && !IsValue(type, json) ? type : null;
 
-    /// <summary>Returns the names of all arguments. Those for the latest options are kept.</summary>
+    /// <summary>Returns the JSON names of all arguments. The result is cached for the most recent options.</summary>
     public ArgumentNames NamesIn(JsonSerializerOptions json)
     {
         if (_names is { } known && known.Json == json) return known;
@@ -54,17 +54,22 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     public bool HasNamesOf(HandlerInputs other) =>
         All.Select(static one => one.Name).SequenceEqual(other.All.Select(static one => one.Name), StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Gives the name of a parameter's argument, and then those that it has only in the contracts.</summary>
+    /// <summary>
+    /// Returns the JSON name of a parameter's argument, followed by the names that the parameter has only in <c>Contracts</c>.
+    /// </summary>
     public IEnumerable<string> NamesOf(ParameterInfo parameter, JsonSerializerOptions json) => Contracts
         .Select(contract => contract.GetParameters()[parameter.Position]).Where(other => All.All(own => own.Name != other.Name))
         .Prepend(parameter).Select(one => NameOf(one, json));
 
-    // These are written as a text or a number, unless the application has a converter of its own for them.
+    // These types are serialized as a string or a number, unless the application has its own converter for them.
     private static bool IsScalar(Type type, JsonSerializerOptions json) =>
         (type == typeof(byte[]) || type == typeof(Uri) || type == typeof(Version) || type == typeof(BigInteger))
         && json.GetConverter(type) is var converter
         && (converter is BigIntegerConverter || converter.GetType().Assembly == typeof(JsonSerializer).Assembly);
 
+    /// <summary>
+    /// Returns true for a scalar or a list, which is passed as one named argument instead of being split into properties.
+    /// </summary>
     private static bool IsValue(Type type, JsonSerializerOptions json)
     {
         var plain = Nullable.GetUnderlyingType(type) ?? type;

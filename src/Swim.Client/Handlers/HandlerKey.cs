@@ -4,23 +4,29 @@ using Swim.Client.Flows.Compiling;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>The key of a handler's limit or fairness rule. Jobs, recurring jobs and steps with equal values get the same key.</summary>
-/// <param name="Name">What the key begins with.</param>
-/// <param name="Input">The index of the input that completes the key, or null.</param>
-/// <param name="Member">The member of that input, as JSON names it; null for the whole input.</param>
+/// <summary>
+/// Builds the key of a handler's concurrency limit, rate limit or fairness rule: a name, optionally followed by the value of an argument or
+/// a header. Jobs, recurring jobs and steps with equal values get the same key.
+/// </summary>
+/// <param name="Name">The prefix of the key.</param>
+/// <param name="Input">The index of the handler's input whose value completes the key, or null.</param>
+/// <param name="Member">The JSON name of the member of that input, or null for the whole input.</param>
 /// <param name="Header">The header that completes the key, or null.</param>
 internal sealed record HandlerKey(string Name, int? Input = null, string? Member = null, string? Header = null)
 {
     private const string HeaderPrefix = "header:";
 
-    // This bounds a key as the document spells it. A node takes a value of any length.
+    // This limits the key's text in the document. The value that a node inserts can have any length.
     private const int KeyLengthMax = 256;
 
     /// <summary>Returns the header that a setting such as <c>ConcurrencyBy</c> names, or null.</summary>
     public static string? HeaderIn(string? by) =>
         by?.StartsWith(HeaderPrefix, StringComparison.OrdinalIgnoreCase) == true ? by[HeaderPrefix.Length..].Trim() : null;
 
-    /// <summary>Returns null if <paramref name="by"/> names nothing that the handler has.</summary>
+    /// <summary>
+    /// Creates the key for a setting such as <c>ConcurrencyBy</c>. Returns null if <paramref name="by"/> names no input, record member or
+    /// header.
+    /// </summary>
     public static HandlerKey? Find(string name, string? by, int? input, HandlerInputs inputs, JsonSerializerOptions json)
     {
         if (by is null || input is not null) return new(name, input);
@@ -32,6 +38,7 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
         return member is null ? null : new(name, 0, member);
     }
 
+    /// <summary>Returns the names that such a setting can use, for an error message.</summary>
     public static IEnumerable<string> ChoicesFor(HandlerInputs inputs, JsonSerializerOptions json) =>
         inputs.All.Select(static one => one.Name!).Concat(MembersOf(inputs, json).Keys);
 
@@ -41,7 +48,7 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
         var key = this switch
         {
             { Input: { } input } => $"{Name}{Subjects.Separator}{TextOf(Pick(valueOf(input, isWhole: Member is null)))}",
-            // Without $RUN, the braces would be plain text.
+            // The expression mentions `$RUN`, because a node would otherwise treat the braces as plain text.
             { Header: { } header } =>
                 Name + Subjects.Separator + Spelling.Embed($"true ? default($HEADERS[{Spelling.Quote(header)}], null) : $RUN"),
             _ => Name,
@@ -51,7 +58,7 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
             + "ConcurrencyBy, RateBy or FairnessBy in the input of the flow instead of writing it into the step, or shorten the names.");
     }
 
-    // Maps the names in C# to those in JSON.
+    // Maps the C# names of the single record's members to their JSON names.
     private static Dictionary<string, string> MembersOf(HandlerInputs inputs, JsonSerializerOptions json)
     {
         var members = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -65,7 +72,7 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
         return members;
     }
 
-    // Other constants than texts go through an expression, so that a node spells them as it spells the values of an input.
+    // A constant other than a string is written as an expression, so that the node formats it exactly like a value from the input.
     private static string TextOf(Wire value) => value switch
     {
         Wire.Constant { Value: null } => "null",
@@ -93,5 +100,7 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
     };
 }
 
-/// <summary>Returns the value of a handler's input, of which the caller needs either the whole or one member.</summary>
+/// <summary>
+/// Returns the symbolic value of one of a handler's inputs. <c>isWhole</c> is false if the caller needs only one of its members.
+/// </summary>
 internal delegate Wire InputValue(int index, bool isWhole);

@@ -6,7 +6,10 @@ using Swim.Client.Syntax;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Compiles the limits, fairness rule and circuit breaker of a <see cref="SwimTaskAttribute"/> into task fields.</summary>
+/// <summary>
+/// Validates the limits, fairness rule and circuit breaker in a handler's <see cref="SwimTaskAttribute"/>, and writes them as fields of a
+/// task. Jobs, flow steps and workflow method steps all use it, so they share the same limits.
+/// </summary>
 internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurrency, HandlerKey? rate, HandlerKey? fairness)
 {
     public const int CountMax = 100_000;
@@ -15,8 +18,8 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
 
     private static readonly TimeSpan PeriodMax = TimeSpan.FromDays(1);
 
-    /// <summary>Returns null for a handler that has none of them.</summary>
-    /// <exception cref="ArgumentException">The attribute is wrong.</exception>
+    /// <summary>Validates the attribute's limits. Returns null if the handler has none.</summary>
+    /// <exception cref="ArgumentException">A setting is invalid.</exception>
     public static HandlerLimit? Of(SwimTaskAttribute task, HandlerInputs inputs, JsonSerializerOptions json)
     {
         if (FaultIn(task) is { } fault) throw Wrong(task, fault);
@@ -25,7 +28,7 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
             task,
             task.HasLimit ? KeyOf(task.LimitName, nameof(task.ConcurrencyBy), task.ConcurrencyBy, task.LimitInput) : null,
             task.HasRate ? KeyOf(task.LimitName, nameof(task.RateBy), task.RateBy, task.RateInput) : null,
-            // A tenant has one share of a pool, however many of its handlers it uses.
+            // The fairness key omits the handler's name, so that a tenant has one share of a pool however many of its handlers it uses.
             task.FairnessBy is null ? null : KeyOf("fairness", nameof(task.FairnessBy), task.FairnessBy, task.FairnessInput));
 
         HandlerKey KeyOf(string name, string setting, string? by, int? input)
@@ -37,7 +40,7 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         }
     }
 
-    /// <summary>Gives what is wrong with a handler's limit, or null.</summary>
+    /// <summary>Returns an error message if the handler's limits are invalid, or null.</summary>
     public static string? FaultIn(Handler handler, JsonSerializerOptions json)
     {
         try
@@ -51,7 +54,10 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         }
     }
 
-    /// <summary>Reports a group whose handlers disagree. Limits with different periods or keys would silently not be shared.</summary>
+    /// <summary>
+    /// Returns an error for each <c>LimitGroup</c> whose handlers disagree. Limits with different periods or keys would silently not be
+    /// shared.
+    /// </summary>
     public static IEnumerable<string> FaultsInGroups(IEnumerable<SwimTaskAttribute> tasks) =>
         from task in tasks
         where task.LimitGroup is not null
@@ -60,17 +66,19 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         select $"The handlers of LimitGroup '{same.Key}' have different limits: {string.Join(", ", same.Select(static one => one.Name))}. "
             + "Give them the same Concurrency and Rate, and set ConcurrencyBy and RateBy on all of them or on none.";
 
-    /// <summary>Writes an entry of <c>concurrency</c>, or returns null.</summary>
+    /// <summary>Returns an entry for the task's <c>concurrency</c> field, or null if the handler has no concurrency limit.</summary>
     public JsonObject? WriteConcurrency(InputValue valueOf) =>
         concurrency is null ? null : new JsonObject { ["key"] = concurrency.Write(valueOf), ["max"] = task.Concurrency };
 
-    /// <summary>Adds everything else to a task. The task keeps its own rate limits and its own circuit breaker.</summary>
+    /// <summary>
+    /// Adds the rate limit, fairness key and circuit breaker to a task. The task keeps its own rate limits and its own circuit breaker.
+    /// </summary>
     public void AddStartRules(JsonObject fields, InputValue valueOf, bool isUndo = false)
     {
         if (rate?.Write(valueOf) is { } key)
             (fields["rate"] ??= new JsonArray()).AsArray().Add(new JsonObject { ["key"] = key, ["max"] = RateOf(task.Rate) });
         fields.With("fairness", fairness?.Write(valueOf));
-        // Nodes reject a breaker on a compensation, which must not wait for one.
+        // Nodes reject a circuit breaker on a compensation, because a compensation must never wait for one.
         if (isUndo || task.CircuitBreaker is not { } category) return;
         fields["circuit_breaker"] ??= new JsonObject { ["category"] = category }
             .With("failures", task.BreakAfter > 0 ? task.BreakAfter : null)
@@ -93,6 +101,7 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         _ => null,
     };
 
+    /// <summary>Converts a rate such as <c>100/min</c> into the form <c>100/60s</c>. Returns null if the rate is invalid.</summary>
     private static string? RateOf(string? text)
     {
         if (text?.ToLowerInvariant().Split(["/", " per "], StringSplitOptions.TrimEntries) is not [var count, [_, ..] time]) return null;

@@ -7,18 +7,20 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>What can be known to be wrong with a handler before it runs.</summary>
+/// <summary>Checks a handler's name, settings and signature at startup, so that mistakes are reported before any job runs.</summary>
 internal static class HandlerRules
 {
     public const int AttemptsMax = 1_000;
     public static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(7);
 
-    /// <summary>Each fault as a sentence that names the handler.</summary>
+    /// <summary>Returns a message for each error. Each message names the handler.</summary>
     public static IEnumerable<string> FaultsIn(Handler handler, JsonSerializerOptions json, Func<Type, bool> isService) =>
         OfSettings(handler.Declared).Concat(OfSignature(handler, json, isService)).OfType<string>()
             .Select(fault => $"{handler.Origin}: {fault}");
 
-    /// <summary>Names the inputs that cannot be read for some values, such as a list of an interface unless it is empty.</summary>
+    /// <summary>
+    /// Returns a warning for each input that can't be deserialized for some values, such as a list of an interface type that isn't empty.
+    /// </summary>
     public static IEnumerable<string> WarningsOf(Handler handler, JsonSerializerOptions json) =>
         from input in handler.Inputs.All
         let part = UnreadableTypes.FindIn(input.ParameterType, json)
@@ -27,7 +29,7 @@ internal static class HandlerRules
 
     public static bool AreValid(SwimTaskAttribute settings) => OfSettings(settings).All(static fault => fault is null);
 
-    /// <summary>The milliseconds of a timeout: 0 where none is given, null where it is wrong.</summary>
+    /// <summary>Parses a timeout into milliseconds. Returns 0 if none is set, and null if the text is invalid.</summary>
     public static long? MillisecondsOf(string? text) => string.IsNullOrWhiteSpace(text) ? 0
         : DurationReader.TryRead(text, out var time) && time.TotalMilliseconds >= 1 && time <= TimeoutMax ? (long)time.TotalMilliseconds
         : null;
@@ -62,7 +64,7 @@ internal static class HandlerRules
 
     private static bool IsByName(Handler handler, JsonSerializerOptions json) => handler.Inputs.RecordFor(json) is null;
 
-    // The container has a list of every type, if only an empty one.
+    // `IEnumerable<T>` is exempt, because the container reports it as a service for every type.
     private static string? OfService(ParameterInfo input, Func<Type, bool> isService)
     {
         var type = input.ParameterType;
@@ -81,10 +83,11 @@ internal static class HandlerRules
     private static string? OfInput(Type type, JsonSerializerOptions json) =>
         Unsupported(() => ReadEmpty(json.GetTypeInfo(type))) is { } why ? $"its input {type.Name} cannot be read from JSON: {why}" : null;
 
-    // Only reading shows whether a type has a constructor that can be used.
+    // Only an attempt to deserialize shows whether a type has a usable constructor.
     private static object? ReadEmpty(JsonTypeInfo contract) =>
         contract.PolymorphismOptions is null && !CollectionReaders.Has(contract.Type) ? JsonSerializer.Deserialize("{}", contract) : null;
 
+    /// <summary>Runs a serializer operation. Returns the serializer's message if it doesn't support the type, or null.</summary>
     private static string? Unsupported(Func<object?> use)
     {
         try
@@ -94,7 +97,7 @@ internal static class HandlerRules
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // Anything else is about the empty sample, not about the type.
+            // Any other exception is caused by the empty sample, and says nothing about the type.
             var isOfSerializer = fault.TargetSite?.Module == typeof(JsonSerializer).Module;
             return isOfSerializer && fault is NotSupportedException or InvalidOperationException or ArgumentException
                 ? fault.Message

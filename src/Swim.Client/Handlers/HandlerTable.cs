@@ -10,7 +10,10 @@ using Swim.Client.Workflows.Serving;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>All handlers of a program, by name.</summary>
+/// <summary>
+/// Holds all handlers and workflow methods that an application serves, by name. It collects them from the registered classes, assembly
+/// scans and delegates, validates them at startup, and describes them to the node when the worker connects.
+/// </summary>
 internal sealed class HandlerTable
 {
     private const int PoolsMax = 64;
@@ -24,7 +27,7 @@ internal sealed class HandlerTable
     private readonly List<HandlerClass> _classes;
     private readonly ILookup<string, Handler> _byName;
 
-    // These are the implied handlers that are not served, each with the reason.
+    // The handlers with an inherited name that aren't served, each with the reason for a warning or an error.
     private readonly List<(ClassHandler Handler, string Why)> _leftOut = [];
 
     public HandlerTable(
@@ -54,10 +57,10 @@ internal sealed class HandlerTable
 
     public HandlerLookup Lookup { get; }
 
-    /// <summary>What runs around each attempt, the outermost first.</summary>
+    /// <summary>Gets the middleware that wraps each attempt, outermost first.</summary>
     public IReadOnlyList<Middleware> Middleware { get; }
 
-    /// <summary>Starts the trace of a replay. It is null unless the handlers are only inspected and never run.</summary>
+    /// <summary>Gets the function that starts the trace of a replay. It is null unless <c>InspectOnly</c> was called.</summary>
     public Func<ReplayTrace>? StartTrace { get; private set; }
 
     public int Count => _byName.Count;
@@ -68,7 +71,9 @@ internal sealed class HandlerTable
 
     public Handler? Find(string name) => _byName[name].FirstOrDefault();
 
-    /// <summary>What a node is told of them.</summary>
+    /// <summary>
+    /// Creates the first message of a connection, which lists the worker's pools, its handlers and the tokens of its current attempts.
+    /// </summary>
     public V1.WorkerHello Hello(string workerId, IEnumerable<string> tokens) => new()
     {
         WorkerId = workerId,
@@ -78,7 +83,10 @@ internal sealed class HandlerTable
         Pools = { Names.GroupBy(WorkerTool.PoolOf).Select(PoolOf) },
     };
 
-    /// <summary>Prepares for replays without a worker. A service is then created only if its registration hides its class.</summary>
+    /// <summary>
+    /// Prepares the table for <c>SwimReplay</c>, which replays journals without running handlers. A service is then created only if its
+    /// registration doesn't reveal its class.
+    /// </summary>
     public void InspectOnly(IEnumerable<ServiceDescriptor> services, Func<ReplayTrace> startTrace)
     {
         StartTrace = startTrace;
@@ -89,7 +97,9 @@ internal sealed class HandlerTable
         }
     }
 
-    /// <summary>Throws with all that is wrong.</summary>
+    /// <summary>
+    /// Validates the options and all handlers, and logs any warnings. If there are errors, it throws one exception that lists them all.
+    /// </summary>
     public async Task CheckAsync()
     {
         var faults = _options.Validate().Concat(_byName.SelectMany(FaultsIn)).ToList();
@@ -100,7 +110,8 @@ internal sealed class HandlerTable
             if (await FaultInAsync(one).ConfigureAwait(false) is { } fault) faults.Add(fault);
         }
 
-        // The classes behind interfaces, which may have limits too, are known only now.
+        // The limits are checked last, because the classes behind interfaces can have limits too, and are known only once they have been
+        // created.
         faults.AddRange(_byName.SelectMany(static same => same).Select(handler => HandlerLimit.FaultIn(handler, Json)).OfType<string>());
         faults.AddRange(HandlerLimit.FaultsInGroups(_byName.SelectMany(static same => same).Select(static handler => handler.Settings)));
         if (faults.Count > 0)
@@ -135,14 +146,18 @@ internal sealed class HandlerTable
     {
         Name = names.Key,
         Slots = _options.Pools.SlotsOf(names.Key) ?? _options.Slots,
-        // A decision takes a moment, and may be what cancels the step that holds the last slot.
+        // Workflow methods are exempt. Their attempts are brief, and one may be needed to cancel the step that holds the last slot.
         ExemptFromTotal = names.All(name => this[name].Declared.IsWorkflow) || _options.IsExemptFromTotal?.Invoke(names.Key) == true,
         Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) },
     };
 
+    /// <summary>
+    /// Removes the handlers that the application doesn't serve: names that belong to another application, and inherited names that are
+    /// invalid or conflict with another handler.
+    /// </summary>
     private List<Handler> Served(List<Handler> all)
     {
-        // A class with marks of its own may implement an interface only to pass its calls on to another program.
+        // A class with its own handler attributes may implement an interface only to forward its calls to another application.
         foreach (var foreign in all.Select(static handler => handler.Source).Where(static one => one is { IsForeign: true }))
         {
             var contract = TypeNames.Of(foreign!.Mark.Method.DeclaringType!);
@@ -187,6 +202,7 @@ internal sealed class HandlerTable
         return $"{one.Name} has no method with [SwimTask].{remedy}";
     }
 
+    /// <summary>Checks that a registered class has handlers and can be created. Returns an error message, or null.</summary>
     private async Task<string?> FaultInAsync(HandlerClass one)
     {
         var served = OfClasses().Where(handler => handler.Owner == one).ToList();

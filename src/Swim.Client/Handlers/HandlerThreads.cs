@@ -1,12 +1,12 @@
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// Runs each synchronous handler on a thread outside the pool, and never lets one wait for another. Starting a thread costs about as much
-/// as a whole job, so a thread waits for the next handler for <paramref name="idleTime"/> before it ends.
+/// Runs each synchronous handler on a thread outside the thread pool, and never makes one handler wait for another. Starting a thread costs
+/// about as much as a whole job, so an idle thread waits <paramref name="idleTime"/> for the next handler before it exits.
 /// </summary>
 internal sealed class HandlerThreads(TimeSpan idleTime) : TaskScheduler
 {
-    // It never holds more tasks than there are idle threads.
+    // The tasks that idle threads are about to take. It never holds more tasks than there are idle threads.
     private readonly Queue<Task> _handedOver = new();
     private int _idle;
 
@@ -51,7 +51,8 @@ internal sealed class HandlerThreads(TimeSpan idleTime) : TaskScheduler
         for (var task = (Task?)first; task is not null; task = Next())
         {
             TryExecuteTask(task);
-            // What a handler has changed in its thread must not affect the next one.
+            // The thread exits if a handler has changed its priority or made it a foreground thread, so that the next handler isn't
+            // affected.
             if (Thread.CurrentThread is not { IsBackground: true, Priority: ThreadPriority.Normal }) return;
         }
     }
@@ -64,7 +65,8 @@ internal sealed class HandlerThreads(TimeSpan idleTime) : TaskScheduler
         }
         catch (ThreadInterruptedException)
         {
-            // This was meant for a handler that has returned. A task may have been handed over meanwhile.
+            // The interrupt was meant for a handler that has already returned. Try again, because a task may have been queued for this
+            // thread.
             return Next();
         }
     }

@@ -3,17 +3,21 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>A <see cref="TaskResult{T}"/> of any type.</summary>
+/// <summary>Gives the worker access to a <see cref="TaskResult{T}"/> without its type argument.</summary>
 internal interface ITaskResult
 {
-    /// <summary>The value, or the input of the workflow. Without an input the type is void.</summary>
+    /// <summary>
+    /// Gets the handler's value or, for a child workflow, its input. The type is <c>void</c> if the workflow has no input.
+    /// </summary>
     (object? Value, Type Type) Content { get; }
 
-    /// <summary>Null for a value.</summary>
+    /// <summary>Returns the child workflow's document, or null if the result is a value.</summary>
     string? DocumentFor(Flows.FlowOptions options);
 }
 
-/// <summary>Inside another value a workflow would never run, and nobody would be told.</summary>
+/// <summary>
+/// Makes serialization fail for a <c>TaskResult</c> that is nested in another value. Its workflow would otherwise silently never run.
+/// </summary>
 internal sealed class NestedResultRefusal : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) => true;

@@ -5,10 +5,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Warns of stored arguments that no parameter takes, once for each handler and name.</summary>
+/// <summary>
+/// Warns about a task's stored arguments that match no parameter of its handler, for example after a rename. It logs each name once per
+/// handler.
+/// </summary>
 internal sealed class IgnoredArguments(JsonSerializerOptions json, ILogger log)
 {
-    // The names come from outside, so they must fill neither the memory nor the log.
+    // The names are external input, so these limits keep them from filling the memory or the log.
     private const int WarningsMax = 16;
     private const int NameLengthMax = 64;
 
@@ -30,7 +33,7 @@ internal sealed class IgnoredArguments(JsonSerializerOptions json, ILogger log)
         }
     }
 
-    // Gives null where any name may be taken, as by a dictionary.
+    // Returns the argument names that the handler accepts, or null if it accepts any name, as a dictionary does.
     private HashSet<string>? TakenBy(HandlerInputs inputs)
     {
         var comparer = json.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;

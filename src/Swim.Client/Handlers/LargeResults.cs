@@ -5,8 +5,8 @@ using Swim.V1;
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// Limits the large results that a worker has serialized and its node hasn't stored yet. A result's size is unknown until it has been
-/// serialized, so it is estimated from the handler's earlier results. Thread-safe.
+/// Limits the memory of the large results that a worker has serialized and its node hasn't stored yet. A result's size is unknown until it
+/// has been serialized, so it is estimated from the handler's earlier results. This class is thread-safe.
 /// </summary>
 internal sealed class LargeResults(long heapLimit)
 {
@@ -17,13 +17,16 @@ internal sealed class LargeResults(long heapLimit)
     // The serializer, the message and the node's parser each have copies, some of them in UTF-16.
     private const int Copies = 8;
 
-    // Serializing a lazy sequence runs application code, which may itself wait for another result.
+    // The wait is bounded, because serializing a lazy sequence runs application code, which may itself wait for another result.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
 
     private readonly BufferQuota _quota = new(heapLimit / 16);
     private readonly ConcurrentDictionary<string, long> _estimates = new(StringComparer.Ordinal);
 
-    /// <summary>Waits for room to serialize a result. The handler has already run, so the result proceeds even if none comes.</summary>
+    /// <summary>
+    /// Waits until the quota has capacity to serialize a result. The handler has already run, so the result proceeds even if the wait times
+    /// out.
+    /// </summary>
     public async ValueTask EnterAsync(Assignment task, object result, BufferLease lease, TimeSpan timeLeft, CancellationToken stop)
     {
         var bytes = Math.Min(BytesMax, result is string text ? text.Length : _estimates.GetValueOrDefault(task.Tool, BytesMax));

@@ -1,14 +1,20 @@
 namespace Swim.Client.Handlers;
 
-/// <summary>One call of <see cref="SwimBuilder.Use"/>.</summary>
+/// <summary>
+/// Wraps a middleware delegate that runs around each attempt, such as one from <see cref="SwimBuilder.Use"/>, and enforces that it calls
+/// <c>next</c> exactly once.
+/// </summary>
 internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
 {
-    /// <summary>True for the application's own, which may supply what the constructor of a handler needs.</summary>
+    /// <summary>
+    /// Gets whether the application added this middleware, rather than Swim. Such middleware may set up what a handler's constructor needs.
+    /// </summary>
     public bool IsOfApplication { get; init; }
 
     /// <summary>
-    /// Runs <paramref name="rest"/> of the attempt inside this middleware. It can fail the attempt, but cannot make it succeed, since only
-    /// the handler has a result. Values that it gives to an <see cref="AsyncLocal{T}"/> end with this method.
+    /// Runs the <paramref name="rest"/> of the attempt inside this middleware. The middleware can fail the attempt, but can't make it
+    /// succeed, because only the handler has a result. Values that it assigns to an <see cref="AsyncLocal{T}"/> are discarded when this
+    /// method returns.
     /// </summary>
     public async Task<T> RunAsync<T>(TaskContext context, Func<Task<T>> rest)
     {
@@ -20,7 +26,8 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
         }
         finally
         {
-            // A handler that the middleware has not awaited still needs its scope, its slot and its concurrency keys.
+            // Wait for a handler that the middleware started without awaiting it, because it still needs its scope, its slot and its
+            // concurrency keys.
             begun = next.Close();
             if (begun is not null) await ((Task)begun).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -30,7 +37,9 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
             "A middleware returned without calling next(), so the handler has not run. To refuse a task, throw TaskFailedException.");
     }
 
-    /// <summary>Starts the rest of an attempt at most once, and only while its middleware runs.</summary>
+    /// <summary>
+    /// Implements the <c>next</c> delegate. It starts the rest of the attempt at most once, and only while the middleware is running.
+    /// </summary>
     private sealed class Next<T>(Func<Task<T>> rest)
     {
         private readonly TaskCompletionSource<Task<T>> _begun = new();
@@ -49,7 +58,7 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
             return running;
         }
 
-        /// <summary>Refuses further calls. Gives the outcome of the one that was made, or null.</summary>
+        /// <summary>Rejects further calls. Returns the task of the call that was made, or null if there was none.</summary>
         public Task<T>? Close() => Interlocked.Exchange(ref _isUsed, 1) == 1 ? _begun.Task.Unwrap() : null;
     }
 }

@@ -4,7 +4,10 @@ using Microsoft.Extensions.Options;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Shortens the default drain on hosting platforms that would kill the process before its shutdown is complete.</summary>
+/// <summary>
+/// Shortens the default <c>DrainTimeout</c> on hosting platforms that would kill the process before its graceful shutdown is complete. It
+/// detects IIS and Azure App Service by their environment variables.
+/// </summary>
 internal sealed class PlatformShutdown(IConfiguration? configuration = null) : IPostConfigureOptions<SwimWorkerOptions>
 {
     private const int IisSeconds = 10, AppServiceSeconds = 5, AppServiceSecondsMax = 120;
@@ -28,7 +31,8 @@ internal sealed class PlatformShutdown(IConfiguration? configuration = null) : I
 
     private TimeSpan? Detect(bool hasDefaultDrain)
     {
-        // IIS doesn't reveal its limit, and whoever changed the drain has probably changed that too.
+        // IIS doesn't reveal its limit. If the application has changed `DrainTimeout`, that limit has probably been changed too, so none is
+        // assumed.
         if (IsIis) return hasDefaultDrain ? TimeSpan.FromSeconds(IisSeconds) : null;
         if (!IsSet("WEBSITE_INSTANCE_ID")) return null;
         return int.TryParse(configuration?["WEBSITES_CONTAINER_STOP_TIME_LIMIT"], CultureInfo.InvariantCulture, out var seconds)

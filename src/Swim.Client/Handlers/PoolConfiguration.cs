@@ -3,7 +3,9 @@ using Microsoft.Extensions.Options;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Completes the options of pools from the application's configuration, if it has one.</summary>
+/// <summary>
+/// Fills in the worker's per-pool options from the <c>Swim:Worker:Pools</c> section of the application's configuration, if there is one.
+/// </summary>
 internal sealed class PoolConfiguration(IConfiguration? configuration = null) : IPostConfigureOptions<SwimWorkerOptions>
 {
     public void PostConfigure(string? name, SwimWorkerOptions options) => options.Pools.Complete(configuration);

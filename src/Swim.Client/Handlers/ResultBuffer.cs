@@ -1,12 +1,14 @@
 namespace Swim.Client.Handlers;
 
-/// <summary>Takes the JSON of a result. It ends the writing at its limit, since a sequence may have no end.</summary>
+/// <summary>
+/// Receives the JSON of a handler's result, and aborts serialization at the size limit, because the result may be an endless sequence.
+/// </summary>
 internal sealed class ResultBuffer(int bytesMax) : MemoryStream
 {
-    /// <summary>True once it has refused bytes.</summary>
+    /// <summary>Gets whether a write was rejected for exceeding the limit.</summary>
     public bool IsFull { get; private set; }
 
-    // A result still counts after its attempt was told to stop, so the token is not looked at.
+    // The token is ignored, because a result still counts if the attempt has been asked to stop.
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         IsFull = Length + buffer.Length > bytesMax;

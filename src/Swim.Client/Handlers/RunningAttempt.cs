@@ -5,16 +5,20 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>An attempt of this worker, and the means to stop it.</summary>
-/// <param name="outbox">What it has to say.</param>
-/// <param name="tool">The name of its handler.</param>
-/// <param name="log">Is told what a callback of the handler's token throws.</param>
+/// <summary>
+/// Represents an attempt that this worker is running. It owns the handler's cancellation token, which it cancels on request or when the
+/// attempt's lease expires.
+/// </summary>
+/// <param name="outbox">The buffer for the attempt's messages to the node.</param>
+/// <param name="tool">The name of the attempt's handler.</param>
+/// <param name="log">The log for exceptions from the callbacks that the handler registers on its token.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A stop may come while the attempt ends, so the sources are never disposed.")]
 internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger log)
 {
     private readonly CancellationTokenSource _stop = new();
 
-    // A source of its own: on the thread of a timer, an exception of the handler's callback would end the process.
+    // The timer for the lease. It is separate from `_stop`, because an exception from a handler's callback on a timer thread would end the
+    // process.
     private CancellationTokenSource? _lease;
     private volatile bool _hasEnded;
 
@@ -31,7 +35,10 @@ internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger 
         outbox.End(end);
     }
 
-    /// <summary>False where there was nothing to stop. The handler's callbacks run on another thread.</summary>
+    /// <summary>
+    /// Cancels the handler's token. Returns false if the attempt has already finished or been stopped. The token's callbacks run on another
+    /// thread.
+    /// </summary>
     public bool Stop()
     {
         if (_hasEnded || _stop.IsCancellationRequested) return false;
@@ -39,7 +46,10 @@ internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger 
         return true;
     }
 
-    /// <summary>Takes the place of an earlier time. Only the connection calls it.</summary>
+    /// <summary>
+    /// Sets the time at which the lease expires and the attempt is stopped, replacing any earlier setting. Only the connection calls this
+    /// method.
+    /// </summary>
     public void StopAt(long unixMs)
     {
         var leftMs = Math.Min(unixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), int.MaxValue);

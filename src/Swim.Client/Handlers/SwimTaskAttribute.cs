@@ -158,25 +158,27 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// </remarks>
     public bool InheritInterfaceSettings { get => ExplicitInheritance ?? true; set => ExplicitInheritance = value; }
 
-    /// <summary>Null while <see cref="InheritInterfaceSettings"/> has its default.</summary>
+    /// <summary>Gets the value that was assigned to <see cref="InheritInterfaceSettings"/>, or null if none was.</summary>
     internal bool? ExplicitInheritance { get; private set; }
 
-    /// <summary>The index of the input that <see cref="ConcurrencyBy"/> names in the marked method; null if it names none.</summary>
+    /// <summary>
+    /// Gets the index of the input that <see cref="ConcurrencyBy"/> names in the attribute's method, or null if it names none.
+    /// </summary>
     internal int? LimitInput { get; init; }
 
-    /// <summary>The same for <see cref="RateBy"/>.</summary>
+    /// <summary>Gets the index of the input that <see cref="RateBy"/> names, or null.</summary>
     internal int? RateInput { get; init; }
 
-    /// <summary>The same for <see cref="FairnessBy"/>.</summary>
+    /// <summary>Gets the index of the input that <see cref="FairnessBy"/> names, or null.</summary>
     internal int? FairnessInput { get; init; }
 
-    /// <summary>What the keys of its limit begin with. A call under an alias keeps it, and so shares the limit.</summary>
+    /// <summary>Gets the prefix of the handler's limit keys. A call through an alias keeps the prefix, and so shares the limit.</summary>
     internal string LimitName { get => LimitGroup is null ? field : $"swim-group:{LimitGroup}"; private init; } = name;
 
-    /// <summary>True where it stands for a <see cref="Workflows.SwimWorkflowAttribute"/>.</summary>
+    /// <summary>Gets whether this object was created from a <see cref="Workflows.SwimWorkflowAttribute"/>.</summary>
     internal bool IsWorkflow { get; init; }
 
-    /// <summary>The version of a workflow method. It is 0 for a handler.</summary>
+    /// <summary>Gets the version of a workflow method, or 0 for a handler.</summary>
     internal int Version { get; init; }
 
     internal bool HasLimit => Concurrency != 0 || ConcurrencyBy is not null;
@@ -185,19 +187,19 @@ public sealed class SwimTaskAttribute(string name) : Attribute
 
     internal bool HasBreaker => CircuitBreaker is not null || BreakAfter != 0 || BreakFor is not null;
 
-    /// <summary>True if anything other than a concurrency limit decides when its jobs start.</summary>
+    /// <summary>Gets whether anything other than a concurrency limit decides when the handler's jobs start.</summary>
     internal bool HasStartRules => HasRate || HasBreaker || FairnessBy is not null || NeedsMajority;
 
-    /// <summary>False while <see cref="Attempts"/> is its default.</summary>
+    /// <summary>Gets whether <see cref="Attempts"/> was set explicitly.</summary>
     internal bool HasAttempts { get; private set; }
 
     internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || RetryInvalidArguments || HasLimit
         || HasStartRules || LimitGroup is not null;
 
-    /// <summary>The name, and then the aliases.</summary>
+    /// <summary>Gets the name, followed by the aliases.</summary>
     internal IEnumerable<string> Names => (Aliases ?? []).Prepend(Name).Distinct();
 
-    /// <summary>Gives the same settings under another name. All other names become aliases.</summary>
+    /// <summary>Returns a copy with the same settings under another name. All other names become aliases.</summary>
     internal SwimTaskAttribute Renamed(string newName, IEnumerable<string> moreNames) => new(newName)
     {
         Aliases = [.. Names.Concat(moreNames).Except([newName])],

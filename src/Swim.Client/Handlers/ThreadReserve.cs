@@ -1,17 +1,18 @@
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// Keeps the thread pool moving while handlers block its threads. Heartbeats, sockets and timers all need the pool, and by itself it adds
-/// only a thread or two each second. A scheduler of our own would not do: a handler leaves it at its first <c>ConfigureAwait(false)</c>.
+/// Adds thread pool threads while handlers block the existing ones. Heartbeats, sockets and timers all need the pool, which by itself adds
+/// only one or two threads per second. While attempts run, a monitor thread detects starvation and temporarily raises the pool's minimum.
 /// </summary>
+/// <remarks>A custom task scheduler wouldn't help, because a handler leaves it at its first <c>ConfigureAwait(false)</c>.</remarks>
 internal static class ThreadReserve
 {
-    // A handler may also wait for work that it has started.
+    // An attempt can block several threads, because its handler may also wait for work that it has started.
     private const int ThreadsPerAttempt = 4;
     private const int StepMin = 8;
     private const int IdleLooksMax = 100;
 
-    // Threads that each end more items than this between two looks are busy, not blocked. More of them would not help.
+    // Threads that each complete more work items than this between two checks are busy, not blocked. More threads wouldn't help.
     private const int ItemsOfBusyThread = 10;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
@@ -21,10 +22,11 @@ internal static class ThreadReserve
     private static bool _isWatching;
     private static volatile bool _isProbeWaiting;
 
-    // The pool's minimum as the application had it, and as it was raised here; null while it is the application's.
+    // The application's own minimum thread count, and the value that this class has raised it to. It is null while the minimum isn't
+    // raised.
     private static (int Own, int Raised)? _minimum;
 
-    /// <summary>An attempt begins.</summary>
+    /// <summary>Records that an attempt has started, and starts the monitor thread if necessary.</summary>
     public static void Enter()
     {
         lock (Gate)
@@ -36,7 +38,7 @@ internal static class ThreadReserve
         }
     }
 
-    /// <summary>Its handler has returned.</summary>
+    /// <summary>Records that an attempt's handler has returned.</summary>
     public static void Leave()
     {
         lock (Gate) _attempts--;
@@ -65,7 +67,7 @@ internal static class ThreadReserve
             Probe();
             Thread.Sleep(LookPeriod);
             var isStarved = _isProbeWaiting && ThreadPool.CompletedWorkItemCount - completed < ItemsOfBusyThread * ThreadPool.ThreadCount;
-            // A full heap also stalls the pool, with one collection after another. Starting a thread then can abort the process.
+            // A full heap also stalls the pool, with one garbage collection after another. Starting a thread then can abort the process.
             isStarved &= GC.GetTotalPauseDuration() - paused < LookPeriod / 2;
             lock (Gate)
             {
@@ -77,6 +79,9 @@ internal static class ThreadReserve
         }
     }
 
+    /// <summary>
+    /// Queues a work item that clears <c>_isProbeWaiting</c>. If the flag is still set at the next check, the pool may be starved.
+    /// </summary>
     private static void Probe()
     {
         if (_isProbeWaiting) return;
@@ -84,7 +89,7 @@ internal static class ThreadReserve
         ThreadPool.UnsafeQueueUserWorkItem(static _ => _isProbeWaiting = false, null);
     }
 
-    // Up to its minimum, the pool starts threads without delay.
+    // Raising the minimum works because the pool starts threads without delay until it has that many.
     private static void Adjust(bool isStarved)
     {
         ThreadPool.GetMinThreads(out var present, out var ports);

@@ -4,7 +4,10 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Finds the stored arguments, and the members within them, that <see cref="ArgumentReader"/> drops.</summary>
+/// <summary>
+/// Finds the stored arguments of a task, and the members nested in them, that <see cref="ArgumentReader"/> drops because no parameter or
+/// property matches. They often reveal a rename that would silently lose data.
+/// </summary>
 internal static class UnreadArguments
 {
     public static bool IsOptional(ParameterInfo parameter) =>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>What a worker tells its program's operator.</summary>
+/// <summary>Defines the log messages of a worker: its connection, its attempts, and warnings about its handlers.</summary>
 internal static partial class WorkerLog
 {
     public const string HowToKeepLogs = "What handlers log is not kept with their jobs, because it does not reach the logging provider "

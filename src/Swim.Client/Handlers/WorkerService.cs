@@ -6,7 +6,10 @@ using Swim.Client.Jobs;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Keeps the worker connected while its program runs, and drains it when that stops.</summary>
+/// <summary>
+/// Hosts the application's worker. It validates the handlers at startup, keeps a connection to a node open, and reconnects with backoff. At
+/// shutdown, it waits for running attempts and then cancels the rest. <c>WorkerState</c> holds the attempts themselves.
+/// </summary>
 internal sealed class WorkerService(
     HandlerTable handlers, DeclaredSchedules schedules, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options,
     AttemptLogs logs)
@@ -14,25 +17,28 @@ internal sealed class WorkerService(
 {
     private const int TickMs = 250;
 
-    // A node pings every second.
+    // A node pings every second, so a connection that is silent for this long is considered dead.
     private const int SilenceMs = 4_000;
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(10);
 
-    // The web server stops first, and its requests may wait for their tasks. But it may also take all the time that there is.
+    // How long the drain waits for the host to call `StopAsync`. The web server stops first, and its requests may be waiting for tasks, so
+    // the worker keeps taking them. The wait is limited, because the web server might use up the whole shutdown timeout.
     private static readonly TimeSpan TurnPatience = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _drained = Task.CompletedTask;
+
+    /// <summary>The lease from the last ping: how long attempts may keep running without contact with a node.</summary>
     private long _leaseMs = long.MaxValue;
     private long _heard = Stopwatch.GetTimestamp();
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         if (BuildTime.IsNow) return;
-        // A node has checked them before it joined.
+        // An embedded node has already run these checks before it joined its cluster.
         if (link.IsRemote) await handlers.CheckAsync().ConfigureAwait(false);
         if (link.IsRemote) schedules.Check();
         if (handlers.Count == 0 && link.IsRemote)
@@ -98,6 +104,8 @@ internal sealed class WorkerService(
             var (reason, fault) = await ConnectAsync(stopping).ConfigureAwait(false);
             failures = state.Ping is null ? failures + 1 : 1;
             state.OnDisconnected();
+
+            // During an outage, only the 1st, 2nd, 4th and so on consecutive failure is logged above the Debug level.
             var isNews = int.IsPow2(failures) && !stopping.IsCancellationRequested;
             if (fault is not null) WorkerLog.LinkFailed(state.Log, isNews ? LogLevel.Error : LogLevel.Debug, fault);
             else WorkerLog.Disconnected(state.Log, isNews && link.IsRemote ? LogLevel.Warning : LogLevel.Debug, reason);
@@ -116,17 +124,18 @@ internal sealed class WorkerService(
         }
         catch (Exception fault)
         {
-            // A link runs code of the application, such as its token provider. Whatever that throws ends only this connection.
+            // A link runs application code, such as a token provider. An exception from that code must end only this connection.
             await over.CancelAsync().ConfigureAwait(false);
             return ("", fault);
         }
     }
 
-    // Also a link that throws at once gives a task, so that the lease is looked at.
+    // This async wrapper turns a synchronous exception into a failed task, so that `IsSilentAsync` still runs and checks the lease.
     private async Task<string> OpenAsync(CancellationToken over) =>
         await link.ConnectAsync(state.OutgoingAsync(CancellationToken.None), OnMessage, over).ConfigureAwait(false);
 
-    // Counted in ticks: a process that stood still first reads what came meanwhile.
+    // Returns true if the node has stopped sending, or false if the connection has ended. It also stops all attempts when their lease
+    // expires. Silence is counted in ticks, not elapsed time, so that a process that was suspended first reads what has arrived.
     private async Task<bool> IsSilentAsync(Task connection)
     {
         for (var silentMs = 0; silentMs < SilenceMs;)

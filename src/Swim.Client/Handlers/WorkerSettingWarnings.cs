@@ -28,7 +28,7 @@ internal sealed partial class WorkerSettingWarnings(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // The application may have bound the section itself.
+    // Swim doesn't bind this section, but the application may have. So a setting counts as effective if the options have its value.
     private static bool IsInEffect(IConfigurationSection setting, SwimWorkerOptions worker) => setting.Key.ToUpperInvariant() switch
     {
         _ when string.IsNullOrWhiteSpace(setting.Value) && !setting.GetChildren().Any() => true,

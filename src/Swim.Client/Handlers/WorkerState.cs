@@ -9,13 +9,21 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Runs an attempt, and gives the message that ends it.</summary>
+/// <summary>Runs an attempt, and returns the message with its outcome.</summary>
 internal delegate Task<WorkerMessage> RunAttempt(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop);
 
-/// <summary>The attempts of this worker, which outlast its connections, and what it says on the one that it has.</summary>
+/// <summary>
+/// Implements the worker's side of the worker protocol. It starts and stops attempts as the node's messages direct, and produces the
+/// messages to send. Attempts outlive connections: each stays here until a node releases it, and its messages are sent again after a
+/// reconnect.
+/// </summary>
 internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello> hello, RunAttempt runAsync, ILogger log) : IHealthCheck
 {
     private readonly ConcurrentDictionary<string, RunningAttempt> _attempts = new();
+
+    /// <summary>
+    /// The current connection's send queue, or null. An item takes its messages only when it is read, so they are up to date.
+    /// </summary>
     private volatile ChannelWriter<Func<List<WorkerMessage>>>? _toSend;
     private volatile WorkerPing? _ping;
     private volatile TaskCompletionSource _accepted = new();
@@ -34,10 +42,10 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
 
     public bool IsDraining => _isDraining;
 
-    /// <summary>The last of this connection; null without one.</summary>
+    /// <summary>Gets the last ping on the current connection, or null if no node has accepted a connection.</summary>
     public WorkerPing? Ping => _ping;
 
-    /// <summary>True when it has no attempt, and none can be on its way.</summary>
+    /// <summary>Gets whether the worker has no attempts, and no node can still assign one.</summary>
     public bool IsDrained => _ping is not { Drained: false } && _attempts.IsEmpty;
 
     public bool HasRunningHandlers => _attempts.Values.Any(static attempt => !attempt.HasEnded);
@@ -45,17 +53,17 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
     /// <summary>True if an attempt has failed for lack of memory, and no node has confirmed that failure yet.</summary>
     public bool HasUnreportedMemoryFailure => _attempts.Values.Any(static attempt => attempt.Outbox.RanOutOfMemory);
 
-    /// <summary>All that is said on a new connection.</summary>
+    /// <summary>Returns the stream of all messages to send on a new connection, starting with the hello message.</summary>
     public async IAsyncEnumerable<WorkerMessage> OutgoingAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
-        // Each attempt stands in it a few times at most.
+        // The queue is bounded in practice, because each attempt is in it a few times at most.
         var toSend = Channel.CreateUnbounded<Func<List<WorkerMessage>>>(new UnboundedChannelOptions { SingleReader = true });
         (_toSend, _accepted) = (toSend.Writer, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         if (_isDraining) Drain();
-        // Extensions must not wait behind large results.
+        // Running attempts go first, so that their deadline extensions don't wait behind large results.
         foreach (var attempt in _attempts.Values.OrderBy(static attempt => attempt.HasEnded)) attempt.Outbox.Repeat();
         yield return new WorkerMessage { Hello = hello(Id, _attempts.Keys) };
-        // A node that refuses the connection must not be given the log.
+        // Wait for the first ping. Log entries are sent only once, and would be lost on a connection that the node rejects.
         await _accepted.Task.WaitAsync(cancel).ConfigureAwait(false);
         await foreach (var take in toSend.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
         {
@@ -78,17 +86,17 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
 
     public void OnDisconnected() => (_ping, _toSend) = (null, null);
 
-    /// <summary>Asks for no new tasks.</summary>
+    /// <summary>Asks the node to assign no new tasks.</summary>
     public void Drain()
     {
         _isDraining = true;
         _toSend?.TryWrite(static () => [new WorkerMessage { Drain = true }]);
     }
 
-    /// <summary>Cancels all that run. Their ends are reported as usual.</summary>
+    /// <summary>Cancels all running attempts. Their outcomes are reported as usual.</summary>
     public void StopAll(string reason)
     {
-        // No node may ever release these results.
+        // Free the memory reservations now, because a node may never release these results.
         foreach (var running in _attempts.Values) running.Outbox.Result!.Close();
         if (_attempts.Values.Count(static attempt => attempt.Stop()) is > 0 and var count) WorkerLog.Cancelling(Log, count, reason);
     }
@@ -129,7 +137,7 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
         }
         catch (Exception fault)
         {
-            // The runner fails only if memory runs out, or if a logger or a listener of the application throws.
+            // The runner throws only if memory runs out, or if one of the application's loggers or listeners throws.
             crash = fault;
         }
 

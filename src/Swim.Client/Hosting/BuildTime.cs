@@ -2,11 +2,14 @@ using System.Reflection;
 
 namespace Swim.Client;
 
-/// <summary>To write an OpenAPI document, <c>dotnet build</c> starts the application with all its hosted services.</summary>
+/// <summary>
+/// Detects that <c>dotnet build</c> is running the application. To generate an OpenAPI document, the build starts the application with all
+/// its hosted services.
+/// </summary>
 internal static class BuildTime
 {
     private const string Generator = "GetDocument.Insider";
 
-    /// <summary>True in such a run, which must not join a cluster or take work.</summary>
+    /// <summary>Gets whether this is such a run, in which Swim must not join a cluster or take work.</summary>
     public static bool IsNow => Assembly.GetEntryAssembly()?.GetName().Name == Generator;
 }

@@ -4,29 +4,33 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Swim.Client.Chores;
 
 /// <summary>
-/// Work that a program does again and again beside its own, such as relaying an outbox. A round has no timer, so that a test can
-/// run it on a virtual clock.
+/// Provides the base class for recurring background work, such as relaying the outbox or saving declared schedules. The work runs in
+/// rounds, and reports problems as a degraded health check. <c>RunAsync</c> runs one round without any timer, so that a test cluster can
+/// drive it with a virtual clock.
 /// </summary>
 internal abstract class Chore : IHealthCheck
 {
-    /// <summary>There is something to do now.</summary>
+    /// <summary>Occurs when there is work to do now, so that the next round should start early.</summary>
     public event Action? Woken;
 
-    /// <summary>The longest time between two rounds.</summary>
+    /// <summary>Gets the longest time between two rounds.</summary>
     public abstract TimeSpan Period { get; }
 
-    /// <summary>True if its work comes from outside, where nothing may wake it. A test then runs it before the cluster rests.</summary>
+    /// <summary>
+    /// Gets whether work can arrive from outside without a call to <c>Wake</c>. A test cluster then runs a round before it considers itself
+    /// idle.
+    /// </summary>
     public virtual bool Polls => false;
 
-    /// <summary>What an operator should look at; null for nothing.</summary>
+    /// <summary>Gets the problem to report in the health check, or null if the service is healthy.</summary>
     protected abstract string? Problem { get; }
 
     public void Wake() => Woken?.Invoke();
 
-    /// <summary>Does what is due. Gives the time after which what is left should be tried again; null if nothing is.</summary>
+    /// <summary>Runs one round. Returns the delay after which unfinished work should be retried, or null if there is none.</summary>
     public abstract Task<TimeSpan?> RunAsync(CancellationToken cancel);
 
-    /// <summary>Runs rounds in real time until the program stops.</summary>
+    /// <summary>Runs rounds in real time until the application stops.</summary>
     public virtual Task RepeatAsync(CancellationToken stopping) => RepeatAsync(RunAsync, stopping);
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>

@@ -3,10 +3,12 @@ using Microsoft.Extensions.Hosting;
 
 namespace Swim.Client.Chores;
 
-/// <summary>Runs the chores of a program while it runs, each in a loop of its own.</summary>
+/// <summary>
+/// Hosts all of an application's <c>PeriodicService</c> instances, and runs each in its own loop until the application stops.
+/// </summary>
 internal sealed class ChoreService(IServiceProvider services) : BackgroundService
 {
-    /// <summary>Adds a chore with its health check, unless it is there.</summary>
+    /// <summary>Registers a periodic service and its health check, unless it is already registered.</summary>
     public static void Add<T>(IServiceCollection services, string healthCheck)
         where T : Chore
     {
@@ -19,7 +21,7 @@ internal sealed class ChoreService(IServiceProvider services) : BackgroundServic
     public override Task StartAsync(CancellationToken cancellationToken) =>
         BuildTime.IsNow ? Task.CompletedTask : base.StartAsync(cancellationToken);
 
-    // They are made only now: a chore needs the client, and making that may start the program's node.
+    // The services are resolved only now, because they need the client, and creating the client may start the application's node.
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(services.GetServices<Chore>().Select(chore => chore.RepeatAsync(stoppingToken)));
 }

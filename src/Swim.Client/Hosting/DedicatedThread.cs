@@ -1,8 +1,8 @@
 namespace Swim.Client;
 
 /// <summary>
-/// Runs blocking work on a thread of its own. Recording a task's exception needs memory, and the process aborts if there is none.
-/// So work that runs out of memory fails its task only after <see cref="OutOfMemory.Pause"/>.
+/// Runs blocking work on its own thread. Recording a task's exception needs memory, and the process aborts if there is none. So if the work
+/// runs out of memory, its task fails only after <see cref="OutOfMemory.Pause"/> has waited for free memory.
 /// </summary>
 internal static class DedicatedThread
 {

@@ -1,20 +1,24 @@
 namespace Swim.Client;
 
-/// <summary>Keeps the list by which the instances of an application find each other: one text for each scope.</summary>
+/// <summary>
+/// Stores the member list through which an application's nodes discover each other, such as in a database table. There is one list, stored
+/// as text, for each scope: a combination of deployment, cluster name and environment. Swim.EntityFrameworkCore implements this interface,
+/// and Swim.Node uses it.
+/// </summary>
 internal interface IMemberStore
 {
-    /// <summary>The name that the application has given its deployment.</summary>
+    /// <summary>Gets the name that the application has given its deployment.</summary>
     string Name { get; }
 
-    /// <summary>What to check if the store fails, as a sentence.</summary>
+    /// <summary>Gets a sentence that tells the operator what to check if the store fails.</summary>
     string Advice { get; }
 
-    /// <summary>Null where nothing is stored for that scope.</summary>
+    /// <summary>Reads the list of a scope. Returns null if none is stored.</summary>
     Task<StoredMembers?> ReadAsync(string scope, CancellationToken cancel);
 
-    /// <summary>Replaces what was <paramref name="read"/>. False if somebody else has written since.</summary>
+    /// <summary>Replaces the list that was <paramref name="read"/>. Returns false if another node has written it since.</summary>
     Task<bool> TryWriteAsync(string scope, StoredMembers? read, string text, CancellationToken cancel);
 }
 
-/// <summary>The list as it was read. Each write draws a new version.</summary>
+/// <summary>Holds a stored member list and its version, for optimistic concurrency. Each write generates a new version.</summary>
 internal sealed record StoredMembers(Guid Version, string Text);

@@ -1,8 +1,9 @@
 namespace Swim.Client;
 
 /// <summary>
-/// Helps background work survive a moment in which the application has used up the heap. Any allocation can fail then, and
-/// rethrowing another thread's exception, as an <c>await</c> does after a cancellation, can crash the runtime. So pause before cleaning up.
+/// Helps background work survive a moment in which the application has used up the heap. Any allocation can fail then. Rethrowing another
+/// thread's exception, as an <c>await</c> does after a cancellation, can even crash the runtime. Callers therefore pause before they clean
+/// up.
 /// </summary>
 internal static class OutOfMemory
 {
@@ -10,11 +11,11 @@ internal static class OutOfMemory
     private const int PausesMax = 50;
     private const int ProbeBytes = 4 << 20;
 
-    /// <summary>True if the exception is an <see cref="OutOfMemoryException"/> or wraps one.</summary>
+    /// <summary>Returns true if the exception is an <see cref="OutOfMemoryException"/> or wraps one.</summary>
     public static bool Caused(Exception? exception) =>
         exception is OutOfMemoryException || (exception is not null && Caused(exception.InnerException));
 
-    /// <summary>Waits up to five seconds for the heap to have room. It blocks, because a timer would allocate.</summary>
+    /// <summary>Waits up to five seconds for the heap to have free space. It blocks the thread, because a timer would allocate.</summary>
     public static void Pause()
     {
         var pauses = 0;

@@ -12,7 +12,7 @@ public sealed class SwimPools
 {
     private const string Section = "Swim:Worker:Pools";
 
-    // The keys of a configuration may have any letter case.
+    // The comparer ignores case, because configuration keys do.
     private readonly Dictionary<string, SwimPoolOptions> _byName = new(StringComparer.OrdinalIgnoreCase);
     private readonly List<string> _faults = [];
 
@@ -34,7 +34,7 @@ public sealed class SwimPools
 
     internal int? SlotsOf(string pool) => _byName.GetValueOrDefault(pool)?.Slots;
 
-    /// <summary>Takes from the configuration what the code has not set.</summary>
+    /// <summary>Reads the slots of each pool from configuration, unless they were set in code.</summary>
     internal void Complete(IConfiguration? configuration)
     {
         foreach (var pool in configuration?.GetSection(Section).GetChildren() ?? [])
@@ -49,7 +49,10 @@ public sealed class SwimPools
     internal IEnumerable<string> Validate() => _byName.Where(static pool => pool.Value.Slots is { } slots && !AreSlots(slots))
         .Select(static pool => $"Pools[\"{pool.Key}\"].Slots ({pool.Value.Slots}) must be 1 to 10000.").Concat(_faults);
 
-    /// <summary>Options for an unknown pool are no fault, since several programs may share a configuration.</summary>
+    /// <summary>
+    /// Returns a warning for each configured pool that has no handlers. That isn't an error, because applications may share a
+    /// configuration.
+    /// </summary>
     internal IEnumerable<string> WarningsFor(IReadOnlyList<string> served) =>
         from name in _byName.Keys.Except(served, StringComparer.OrdinalIgnoreCase)
         select $"There are options for the pool '{name}', but this program has handlers only in these: {string.Join(", ", served)}.";

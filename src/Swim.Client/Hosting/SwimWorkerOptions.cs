@@ -94,9 +94,9 @@ public sealed class SwimWorkerOptions
     {
         RespectRequiredConstructorParameters = true,
         NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals,
-        // Or a tuple would become {} without a word.
+        // Without this, a tuple would silently be serialized as {}.
         IncludeFields = true,
-        // It never goes into a web page, and escapes would count against the limits.
+        // The JSON is never embedded in a web page, and escape sequences would count toward the size limits.
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Converters = { new JsonStringEnumConverter() },
     };

@@ -44,7 +44,7 @@ public static class SwimWorkerRegistration
         return new SwimBuilder(services);
     }
 
-    /// <summary>Says how the handlers reach a node; false where that was said before.</summary>
+    /// <summary>Registers the link by which the handlers reach a node. Returns false if the same link is already registered.</summary>
     internal static bool TryAddLink<T>(IServiceCollection services)
         where T : class, INodeLink
     {

@@ -1,9 +1,10 @@
 namespace Swim.Client;
 
-/// <summary>Orders the retries of many workflows, for the CLI and the dashboard.</summary>
+/// <summary>Orders a bulk retry of many workflows, for the CLI and the dashboard.</summary>
 internal static class BulkOrder
 {
-    // These digits of an ID name its bucket. The jobs of one key share a bucket, and so do a job and its continuations.
+    // The first digits of a workflow ID identify its bucket, the unit of storage. The jobs of one job key share a bucket, and so do a job
+    // and its continuations.
     private const int BucketDigits = 3;
 
     /// <summary>

@@ -14,20 +14,29 @@ using Swim.V1;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>One call of <c>AddSchedule</c>, or without <paramref name="Write"/> of <c>RemoveSchedule</c>.</summary>
+/// <summary>
+/// Describes a schedule as the application's code gives it, in a call of <c>AddSchedule</c> or <c>SetScheduleAsync</c>.
+/// <paramref name="Write"/> creates the request once the handlers are known, and is null for <c>RemoveSchedule</c>.
+/// </summary>
 internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJson, HandlerLookup, CreateScheduleRequest>? Write)
 {
-    /// <summary>The lambda of a job; null for a flow.</summary>
+    /// <summary>Gets the lambda of a recurring job, or null for a flow.</summary>
     public LambdaExpression? Call { get; init; }
 
     /// <summary>The headers that the call sets explicitly.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = HeaderRules.None;
 }
 
-/// <summary>What other instances are told of a schedule, and the request that saves it; null for one that is to be removed.</summary>
+/// <summary>
+/// Holds a declared schedule's summary, which other instances compare with their own, and the request that saves it. The request is null if
+/// the schedule is to be removed.
+/// </summary>
 internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateScheduleRequest? Request);
 
-/// <summary>The schedules that this instance of an application declares.</summary>
+/// <summary>
+/// Collects and validates the schedules that this application instance declares with <c>AddSchedule</c> and <c>RemoveSchedule</c>. The
+/// worker reports a hash of each to its node, so that instances can tell whether they all agree. <c>ScheduleKeeper</c> saves the schedules.
+/// </summary>
 internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable handlers, ILoggerFactory loggers)
 {
     /// <summary>The label that names the application to which a schedule belongs.</summary>
@@ -57,7 +66,10 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
         return hello;
     }
 
-    /// <summary>Throws with all that is wrong. Only a node can tell <paramref name="whyNot"/> for an expression or a time zone.</summary>
+    /// <summary>
+    /// Throws one exception that lists all errors. An embedded node passes <paramref name="whyNot"/> to validate cron expressions and time
+    /// zones, which a client can't do.
+    /// </summary>
     public void Check(Func<CreateScheduleRequest, string?>? whyNot = null)
     {
         var ofNode =

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>A call that sets a schedule or, without a <paramref name="Request"/>, removes it.</summary>
+/// <summary>Represents a call that sets a schedule or, if <paramref name="Request"/> is null, removes it.</summary>
 internal sealed record ScheduleChange(string Name, V1.CreateScheduleRequest? Request, Func<CancellationToken, Task> SaveAsync);
 
 /// <summary>Holds the schedule changes that an application makes before its node starts, and saves them in order afterward.</summary>
@@ -25,7 +25,7 @@ internal sealed class EarlySchedules(Func<bool> isBeforeStartup, Func<V1.CreateS
     private volatile Exception? _rejection;
     private volatile string? _outage;
 
-    /// <summary>Why a change was rejected or is still unsaved, or null.</summary>
+    /// <summary>Gets the reason why a change was rejected or is still unsaved, or null.</summary>
     public string? Problem => _rejection?.Message ?? (_pending.IsEmpty ? null : _outage);
 
     /// <summary>Makes a call now if possible. Otherwise, holds the change for startup and returns the default value.</summary>
@@ -41,7 +41,8 @@ internal sealed class EarlySchedules(Func<bool> isBeforeStartup, Func<V1.CreateS
 
         try
         {
-            // A tool that never starts its host, such as a migration, reaches the nodes of the running application this way.
+            // Try the call first. A tool that never starts its host, such as a migration, reaches the nodes of the running application this
+            // way.
             if (_pending.IsEmpty) return await callAsync().ConfigureAwait(false);
         }
         catch (SwimException failure) when (failure.Retryable)

@@ -3,7 +3,10 @@ using Swim.Client.Flows.Compiling;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>A job with its arguments serialized. A node in this process takes it as it is. Other nodes get it as a document.</summary>
+/// <summary>
+/// Holds a job whose arguments are already serialized. A node in the same process accepts it in this form, which avoids writing and parsing
+/// a document for each job. For any other node, it is converted into a document.
+/// </summary>
 /// <param name="Template">The document that the jobs of a handler share, with a placeholder for any concurrency key.</param>
 /// <param name="ConcurrencyKey">The job's concurrency key, or null.</param>
 /// <param name="Input">A JSON object in UTF-8, with the arguments and any due time.</param>
@@ -12,7 +15,7 @@ internal sealed record EncodedJob(string Template, string? ConcurrencyKey, byte[
     /// <summary>This must equal the core's <c>VaryingParts.KeyPlaceholder</c>.</summary>
     public const string KeyPlaceholder = "swim-key-placeholder";
 
-    /// <summary>Gets its approximate size in a request, in bytes.</summary>
+    /// <summary>Gets the job's approximate size in a request, in bytes.</summary>
     public int Size => Template.Length + (ConcurrencyKey?.Length ?? 0) + Input.Length;
 
     public string InputJson => Encoding.UTF8.GetString(Input);
@@ -29,5 +32,5 @@ internal sealed record EncodedJob(string Template, string? ConcurrencyKey, byte[
     }
 }
 
-/// <summary>Marks a call invoker that accepts a request whose job isn't written as a document.</summary>
+/// <summary>Marks the invoker of a node in this process, which accepts a request with an <c>EncodedJob</c> instead of a document.</summary>
 internal interface IAcceptsJobs;

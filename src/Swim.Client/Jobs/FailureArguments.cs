@@ -6,7 +6,10 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Loads the arguments of a failed job on first use. They can take megabytes, so the failure report doesn't carry them.</summary>
+/// <summary>
+/// Loads the arguments of a failed job on first use, for <c>JobFailure.ArgumentsAsync</c>. They can take megabytes, so the failure report
+/// doesn't carry them.
+/// </summary>
 internal sealed class FailureArguments(Func<CancellationToken, Task<string>> loadAsync, ValueJson json)
 {
     private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
@@ -44,7 +47,8 @@ internal sealed class FailureArguments(Func<CancellationToken, Task<string>> loa
         var workflow = await client.GetInputAsync(request, cancel).ConfigureAwait(false);
         if (!IsJob(workflow.DocumentJson)) return workflow.InputJson.Length > 0 ? workflow.InputJson : "null";
 
-        // A job's input lacks the value of SwimJob.Tick, and can have members that aren't arguments.
+        // Read the task's arguments instead, because a job's input lacks the value of `SwimJob.Tick`, and can have members that aren't
+        // arguments.
         var task = await client.GetInputAsync(new(request) { TaskId = JobDocument.TaskId }, cancel).ConfigureAwait(false);
         return task.ArgumentsJson;
     }

@@ -10,7 +10,8 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Makes health Degraded when a failure report, or work that descends from one, fails. The failure handler never hears of these failures.
+/// Reports degraded health when a failure report, or a job that one has enqueued, fails. A failure report is the job that calls the
+/// application's failure handler. These failures aren't reported to that handler, so they would otherwise go unnoticed.
 /// </summary>
 internal sealed partial class FailureReportMonitor(IServiceProvider services, FailureHandler handler, ILoggerFactory loggers) : Chore
 {
@@ -32,7 +33,10 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
     // Creating the client can start the application's node, so it is resolved on first use.
     private SwimClient Client => field ??= services.GetRequiredService<SwimClient>();
 
-    /// <summary>Records an attempt of a report or a descendant. Only the cluster knows whether a failed attempt was the last.</summary>
+    /// <summary>
+    /// Records the outcome of an attempt of a report or a descendant. The job is then polled, because only the cluster knows whether a
+    /// failed attempt was the last.
+    /// </summary>
     public void OnAttemptEnded(Assignment task, WorkerMessage end, bool isReport)
     {
         var job = (task.Namespace, task.WorkflowId);
@@ -105,7 +109,7 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
 
     private bool Watch((string Namespace, string Id) job, Watched state)
     {
-        // Problems have a quota of their own, so that jobs which may still succeed can't crowd them out.
+        // Known problems have extra capacity, so that jobs that may still succeed can't crowd them out.
         if (!_watched.ContainsKey(job) && _watched.Count >= (state.IsProblem ? 2 * WatchedMax : WatchedMax)) return false;
         _watched[job] = state;
         return true;

@@ -10,13 +10,15 @@ using Swim.Client.Values;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// The values of a job are its input, and its document only refers to them. So no text of a customer is ever read as a reference.
+/// Serializes the arguments of a job or step. The values become the workflow's input, and the task's <c>arguments</c> field holds only
+/// references to that input. Application data therefore never appears in the document, where it could be read as a reference or an
+/// expression.
 /// </summary>
 /// <param name="input">A JSON object in UTF-8, with a member for each argument.</param>
 /// <param name="members">The names of the task's arguments.</param>
 internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
 {
-    // What a node gives to one task.
+    // A node's limit on the arguments of one task.
     private const int BytesMax = 2 << 20;
 
     private const int FormLengthMax = 1_024;
@@ -31,7 +33,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
 
     public string InputJson => field ??= Encoding.UTF8.GetString(input);
 
-    /// <summary>Gets the arguments of the task.</summary>
+    /// <summary>Gets the task's <c>arguments</c> field, which maps each argument to its reference.</summary>
     public JsonObject References
     {
         get => field ??= ReferencesOf(members);
@@ -39,23 +41,28 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     }
 
     /// <summary>
-    /// Gets a text that is equal for two calls of a handler only if their <see cref="References"/> are. It is null for rare forms.
+    /// Gets a cache key that is equal for two calls of a handler only if their <see cref="References"/> are equal. It is null in rare
+    /// cases, which aren't cached.
     /// </summary>
     public string? Form { get; private init; }
 
     private static ReadOnlySpan<byte> WhiteSpace => " \t\r\n"u8;
 
-    /// <summary>The argument that holds each input of the handler. Null where the members of a record are the arguments.</summary>
+    /// <summary>
+    /// Gets the name of the argument for each of the handler's inputs, or null if the members of a single record are the arguments.
+    /// </summary>
     private string[]? Names { get; init; }
 
-    /// <summary><paramref name="reserved"/> is the name that <see cref="InputWith"/> will add, if any.</summary>
-    /// <exception cref="ArgumentException">A value cannot be passed as JSON, or all are too large; the message says which.</exception>
+    /// <summary>
+    /// Serializes the values of a handler call. <paramref name="reserved"/> is the name that <see cref="InputWith"/> will add, if any.
+    /// </summary>
+    /// <exception cref="ArgumentException">A value can't be passed as JSON, or the values are too large in total.</exception>
     public static JobArguments Of(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json, string? reserved)
     {
         var arguments = call.Inputs.All is [var only] && TakesRecord(call, only, json)
             ? OfRecord(call, values[0], json, reserved)
             : ByName(call, values, json);
-        // A node would store the job, and fail it only when it is due.
+        // Check the size now, because a node would store the job and fail it only when it is due.
         if (arguments.Input.Length <= BytesMax || LeastBytesOf(arguments.Input) <= BytesMax) return arguments;
         throw new ArgumentException(
             $"The arguments of {call.Task.Name} take more than {BytesMax >> 20} MiB as JSON. Pass an ID, and load the rest in the handler.",
@@ -65,8 +72,9 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     public static string ReferenceTo(string name) => IsPlain(name) ? $"$INPUT.{name}" : Spelling.Embed(PathTo(name));
 
     /// <summary>
-    /// How the document refers to an input of the handler. Unless a record is wanted as a whole, these are the references of the arguments,
-    /// which a node can resolve wherever the job can run. <paramref name="reserved"/> is a member of the input that is no argument.
+    /// Returns the expression by which the document refers to one of the handler's inputs, for the key of a limit. Unless a whole record is
+    /// needed, it uses the same references as the arguments, so a node that can run the job can resolve it. <paramref name="reserved"/> is
+    /// a member of the input that isn't an argument.
     /// </summary>
     public Wire ValueOf(int input, bool isWhole, string reserved)
     {
@@ -75,7 +83,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         return References[Names[input]]!.GetValue<string>() == Tick ? new Wire.Computed(static () => TickTime) : MemberOf(Names[input]);
     }
 
-    /// <summary>The input with a further member, which is no argument. Its name must need no escaping.</summary>
+    /// <summary>Returns the input with an additional member that isn't an argument. The member's name must need no escaping.</summary>
     public byte[] InputWith(string name, JsonNode value)
     {
         var written = input.AsSpan().Trim(WhiteSpace)[1..^1].Trim(WhiteSpace);
@@ -88,7 +96,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
 
     private static Wire.Computed MemberOf(string name) => new(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
 
-    // A node counts neither white space nor needless escapes.
+    // Returns a lower bound for the size that a node counts, which excludes white space and unnecessary escapes.
     private static long LeastBytesOf(byte[] json)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = int.MaxValue });
@@ -96,7 +104,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         while (reader.Read())
         {
             bytes += reader.ValueIsEscaped ? Encoding.UTF8.GetByteCount(reader.GetString()!) : reader.ValueSpan.Length;
-            // Its quotes, and the comma or colon after it.
+            // Count the string's quotes, and the comma or colon after it.
             if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName) bytes += 3;
             else if (reader.TokenType is JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False or JsonTokenType.Null) bytes++;
         }
@@ -130,6 +138,9 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         return arguments;
     }
 
+    /// <summary>
+    /// Joins serialized members into a JSON object. Each member is written after a comma, and the opening brace overwrites the first comma.
+    /// </summary>
     private static byte[] ObjectOf(List<(byte[] Prefix, byte[] Value)> members)
     {
         var json = new byte[Math.Max(2, members.Sum(static member => member.Prefix.Length + member.Value.Length + 1) + 1)];
@@ -159,7 +170,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     private static JobArguments OfWhole(byte[] input, string reference) =>
         new(input, OnlyWhole) { Names = OnlyWhole, References = new JsonObject { [HandlerInputs.WholeValue] = reference } };
 
-    // A name with the separator in it would make the text ambiguous.
+    // Returns null if the key is too long, or if a name contains a comma, which would make the key ambiguous.
     private static string? FormOf(List<string> names) =>
         string.Join(",", names) is { Length: <= FormLengthMax } form && form.AsSpan().Count(',') == names.Count - 1 ? form : null;
 
@@ -179,7 +190,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         if (json.WhyUnreadable(written, parameter.ParameterType) is not { } why) return written;
         var message = $"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {why}";
         if (call.IsLocal) throw new ArgumentException(message, nameof(call));
-        // The handler of another program may have other types or converters.
+        // This is only a warning, because a handler in another application may have other types or converters.
         json.Warn(message);
         return written;
     }

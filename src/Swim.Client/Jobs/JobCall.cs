@@ -3,15 +3,21 @@ using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>What the lambda of a job says: which handler to call, and with which values.</summary>
-/// <param name="Target">The method that it names.</param>
-/// <param name="Values">One for each input; <see cref="Tick"/> where the run has to fill it in.</param>
+/// <summary>
+/// Holds the contents of a job's lambda, such as <c>m =&gt; m.Send(7)</c>: the method to call, and the evaluated arguments.
+/// </summary>
+/// <param name="Target">The method that the lambda calls.</param>
+/// <param name="Values">
+/// A value for each of the handler's inputs, or <see cref="Tick"/> for a value that each run of a schedule fills in.
+/// </param>
 internal sealed record JobCall(HandlerCall Target, IReadOnlyList<object?> Values)
 {
-    /// <summary>In place of a value: the time of a schedule's tick.</summary>
+    /// <summary>The placeholder for <c>SwimJob.Tick</c>, which is the scheduled time of an occurrence.</summary>
     public static readonly object Tick = new();
 
-    /// <summary>Evaluates the arguments now, each as <paramref name="rewrite"/> leaves it.</summary>
+    /// <summary>
+    /// Parses a lambda and evaluates its arguments immediately. <paramref name="rewrite"/> can replace each argument's expression first.
+    /// </summary>
     /// <exception cref="ArgumentException">The lambda is not one call of a handler.</exception>
     public static JobCall Read(LambdaExpression call, Func<Expression, Expression>? rewrite = null)
     {
@@ -21,7 +27,7 @@ internal sealed record JobCall(HandlerCall Target, IReadOnlyList<object?> Values
             throw Unusable(call, $"must be one call of a method of {handlers.Type.Name}, such as '{handlers} => {handlers}.Send(7)'");
         var target = HandlerCall.Of(body);
         var inputs = target.Inputs.All;
-        // The property Arguments would allocate a list.
+        // The `Arguments` property would allocate a list.
         IArgumentProvider arguments = body;
         for (var at = 0; at < inputs.Count; at++)
         {
@@ -40,7 +46,7 @@ internal sealed record JobCall(HandlerCall Target, IReadOnlyList<object?> Values
         return new JobCall(target, values);
     }
 
-    /// <summary>The same for a schedule, where <see cref="SwimJob.Tick"/> may be an argument.</summary>
+    /// <summary>Parses the lambda of a schedule, in which <see cref="SwimJob.Tick"/> can be an argument.</summary>
     public static JobCall ReadScheduled(LambdaExpression call) =>
         Read(call, static argument => IsTick(argument) ? Expression.Constant(Tick) : argument);
 

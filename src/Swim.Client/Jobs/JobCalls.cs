@@ -127,7 +127,7 @@ public static class JobCalls
         }
     }
 
-    /// <summary>Throws the node's reason where no workflow has the key.</summary>
+    /// <summary>Returns the ID of the workflow that has the key. If there is none, it throws the node's error.</summary>
     internal static async Task<string> FindIdAsync(SwimClient client, string key, string @namespace, CancellationToken cancel)
     {
         var request = new V1.FindWorkflowRequest { Namespace = @namespace, Key = key };
@@ -137,7 +137,7 @@ public static class JobCalls
         return found.WorkflowId;
     }
 
-    /// <summary>Returns the finished request of a job. The callbacks of <c>OnEnqueue</c> run now.</summary>
+    /// <summary>Creates the submission for a job. This runs the <c>OnEnqueue</c> callbacks.</summary>
     internal static Submission Write(SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
     {
         var job = JobDocument.Encode(JobCall.Read(call), options ?? JobOptions.Default, client.Json.ForHandlers, client.Handlers);

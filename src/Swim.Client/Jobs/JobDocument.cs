@@ -8,21 +8,28 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Writes a job as a workflow of one task, with a wait before it if it is delayed. Nodes of 0.3 can run it.</summary>
+/// <summary>
+/// Converts a job into a workflow with one task, which is preceded by a wait if the job is delayed. The document refers to the arguments
+/// instead of containing them, so it is cached as a template for the handler's jobs. Nodes of version 0.3 can run it.
+/// </summary>
 internal static class JobDocument
 {
-    /// <summary>The ID of a job's task, by which nodes and handlers know a job.</summary>
+    /// <summary>The ID of a job's task, by which nodes and workers recognize a job.</summary>
     public const string TaskId = "swim-job";
 
-    /// <summary>About four hours in all.</summary>
+    /// <summary>The default number of attempts. With the default backoff, the retries span about four hours.</summary>
     public const int UsualAttempts = 15;
 
-    /// <summary>About four minutes in all: ticks are skipped while a run goes on.</summary>
+    /// <summary>
+    /// The default for a recurring job. Its retries span only about four minutes, because occurrences are skipped while a run is
+    /// unfinished.
+    /// </summary>
     public const int ScheduledAttempts = 8;
 
     private const string WaitId = "delay";
 
-    // The time is a member of the input, so that a node reads and keeps one document for all delayed jobs of a handler.
+    // The input member that holds the due time. It isn't in the document, so that a node parses and stores only one document for all
+    // delayed jobs of a handler.
     private const string Due = "swim-due";
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(2);
@@ -76,12 +83,15 @@ internal static class JobDocument
         };
     }
 
-    /// <summary>Adds a task's retries and timeout: as the options say, else as its handler does, else the defaults of jobs.</summary>
+    /// <summary>
+    /// Adds a task's retry policy and timeout. The options take precedence, then the handler's attribute, and then the defaults for jobs.
+    /// </summary>
     public static JsonObject AddAttempts(JsonObject task, JobOptions options, SwimTaskAttribute handler, int usualAttempts) => task
         .With("retry", RetryOf(options, options.Attempts ?? (handler.HasAttempts ? null : usualAttempts)))
         .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(handler) ? null : UsualTimeout)));
 
-    // This is not given the options, so that the text cannot depend on one that the shape lacks.
+    // This method doesn't receive the options, so that the template can't depend on an option that is missing from its cache key, the
+    // shape.
     private static string TemplateOf(HandlerBinding handler, JobArguments arguments, JobShape shape)
     {
         var (attempts, backoff, maxBackoff) = shape.Retry;
@@ -112,11 +122,11 @@ internal static class JobDocument
         if (shape.IsKeyNumeric is not { } isNumeric) return ofHandler;
         var own = new JsonObject { ["key"] = EncodedJob.KeyPlaceholder };
         if (ofHandler is not null) return new JsonArray(ofHandler, own);
-        // A node refuses bare digits, since they could be meant as the limit.
+        // A node rejects a key of only digits in the short form, because the digits could be meant as the limit.
         return isNumeric ? own : EncodedJob.KeyPlaceholder;
     }
 
-    // A default gives way to the wait that is set.
+    // If only one of the two backoffs is set, the default of the other is adjusted so that they don't conflict.
     private static JsonObject RetryOf(JobOptions options, int? attempts) => new JsonObject()
         .With("max_attempts", attempts)
         .With("backoff_ms", Spelling.Milliseconds(options.Backoff ?? (options.MaxBackoff < FirstWait ? options.MaxBackoff : FirstWait)))
@@ -148,7 +158,7 @@ internal static class JobDocument
         _ => FaultIn(options with { Timeout = null }),
     };
 
-    /// <summary>Returns what is wrong with the options of a job, or null.</summary>
+    /// <summary>Returns an error message if a job's options are invalid, or null.</summary>
     public static string? FaultIn(JobOptions options) => options switch
     {
         { Delay: not null, At: not null } => "Set Delay or At, not both.",

@@ -3,12 +3,15 @@ using Swim.V1;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Checks and writes the options that say how a job stands to others: its key rule and its parent.</summary>
+/// <summary>
+/// Validates the options that relate a job to other jobs, and copies them into its request. They are the key rule and the parent of a
+/// continuation.
+/// </summary>
 internal static class JobRelations
 {
     private const int IdLength = 32;
 
-    /// <summary>Returns what is wrong with those options, or null.</summary>
+    /// <summary>Returns an error message if these options are invalid, or null.</summary>
     public static string? FaultIn(JobOptions options) => options switch
     {
         { IfKeyExists: var rule } when !Enum.IsDefined(rule) => $"IfKeyExists ({rule}) is no KeyRule. Use one of its named values.",

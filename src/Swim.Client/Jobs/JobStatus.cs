@@ -58,6 +58,7 @@ public sealed record JobStatus(string Id, string Name, JobState State)
         WorkflowActivity.Queued => JobState.Queued,
         WorkflowActivity.Retrying => JobState.Retrying,
         WorkflowActivity.Scheduled => JobState.Scheduled,
+        // If the node reports no activity, the state is derived from the tasks.
         WorkflowActivity.Unspecified when run.Tasks.Any(IsAtWork) => JobState.Running,
         _ => JobState.Waiting,
     };

@@ -3,7 +3,10 @@ using System.Text.Json;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Keeps the documents that were written for the jobs of one handler. It is thread-safe.</summary>
+/// <summary>
+/// Caches the documents of one handler's jobs, so that enqueueing a job serializes only its arguments. The cache is cleared when it is
+/// full. This class is thread-safe.
+/// </summary>
 internal sealed class JobTemplates
 {
     public const int CountMax = 32;
@@ -20,11 +23,14 @@ internal sealed class JobTemplates
     }
 }
 
-/// <summary>All that the document of a job depends on, beside its handler and the text of its concurrency key.</summary>
-/// <param name="Json">The options that name the arguments.</param>
-/// <param name="Arguments">The <see cref="JobArguments.Form"/>.</param>
+/// <summary>
+/// Holds everything that a job's document depends on, apart from its handler and the text of its concurrency key. It is the key of
+/// <c>JobTemplateCache</c>.
+/// </summary>
+/// <param name="Json">The options that determine the arguments' names.</param>
+/// <param name="Arguments">The <see cref="JobArguments.Form"/> of the arguments, or null if the document can't be cached.</param>
 /// <param name="WaitField">The field of <c>wait_for</c> in a delayed job, or null.</param>
-/// <param name="UsualAttempts">The attempts if neither the options nor the handler set them.</param>
+/// <param name="UsualAttempts">The number of attempts if neither the options nor the handler sets it.</param>
 internal readonly record struct JobShape(JsonSerializerOptions Json, string? Arguments, string? WaitField, int UsualAttempts)
 {
     public (int? Attempts, TimeSpan? Backoff, TimeSpan? MaxBackoff) Retry { get; init; }

@@ -6,8 +6,8 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Brings one schedule into line with its declaration. Code owns the settings, and operators own the pause. Design:
-/// docs/internals/execution.md.
+/// Makes one stored schedule match its declaration in code, by creating, replacing or deleting it. <c>ScheduleKeeper</c> calls it every
+/// minute. The code controls the settings, whereas operators control whether the schedule is paused. See docs/internals/execution.md.
 /// </summary>
 internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client, ILogger log)
 {
@@ -23,10 +23,13 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
     private string? _failure;
     private string? _longWait;
 
-    /// <summary>Why it is not as declared, or starts no runs; null if all is well, or a rollout may still be under way.</summary>
+    /// <summary>
+    /// Gets the reason why the schedule differs from its declaration or starts no runs. It is null if all is well, or a rollout may still
+    /// be in progress.
+    /// </summary>
     public string? Problem => _failure ?? _longWait ?? _stall.Problem;
 
-    /// <summary>False after a failure that may pass soon.</summary>
+    /// <summary>Reconciles the schedule once. Returns false after a transient failure, so that the caller retries soon.</summary>
     public async Task<bool> TryKeepAsync(CancellationToken cancel)
     {
         try
@@ -41,7 +44,8 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
         }
     }
 
-    // Gives the problem. An instance that has started alone cannot learn that there is no such schedule, and so creates nothing.
+    // Returns a permanent problem, or null. An instance that can't reach the schedule's owners gets an exception from `FindAsync`, not "not
+    // found", so it doesn't recreate a schedule that exists.
     private async Task<string?> KeepAsync(CancellationToken cancel)
     {
         var stored = await FindAsync(cancel).ConfigureAwait(false);
@@ -69,7 +73,7 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
         }
     }
 
-    // Saving the same one again changes nothing.
+    // Returns false if a different schedule has the name. Creating an identical schedule again succeeds and changes nothing.
     private async Task<bool> TryCreateAsync(CreateScheduleRequest request, CancellationToken cancel)
     {
         try
@@ -83,7 +87,8 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
         }
     }
 
-    // Otherwise old and new instances would overwrite each other, and each change can drop a tick.
+    // Changes the schedule only if all running instances declare it in the same way. Otherwise, old and new instances would overwrite each
+    // other, and each change can drop an occurrence.
     private async Task ChangeIfAgreedAsync(CancellationToken cancel)
     {
         var all = await client.ListDeclarationsAsync(_own.Namespace, cancel).ConfigureAwait(false);

@@ -5,8 +5,8 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Finds the schedules of an application that none of its instances declares any more. They are not deleted: the instances that declare
-/// them may only be scaled to zero.
+/// Finds orphaned schedules: those that this application created from code, but that none of its running instances declares anymore. They
+/// are only reported, not deleted, because the instances that declare them may just be scaled to zero.
 /// </summary>
 internal sealed class OrphanSearch(DeclaredSchedules declared, SwimClient client, ILogger log)
 {
@@ -18,7 +18,7 @@ internal sealed class OrphanSearch(DeclaredSchedules declared, SwimClient client
     private Dictionary<(string Namespace, string Name), DateTimeOffset> _since = [];
     private HashSet<(string Namespace, string Name)> _told = [];
 
-    /// <summary>Names one that nobody has declared for an hour; null if there is none.</summary>
+    /// <summary>Gets a message about a schedule that no instance has declared for an hour, or null if there is none.</summary>
     public string? Problem => _told.Count == 0 ? null
         : $"No instance declares the schedule '{_told.First().Name}' any more, and it still runs. {ScheduleLog.OrphanAdvice}.";
 

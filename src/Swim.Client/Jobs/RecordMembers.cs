@@ -6,17 +6,18 @@ using Swim.Client.Handlers;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Decides whether the members of a job's only value can be the arguments of its task. They are wherever a node can resolve them, because
-/// the ID of the job depends on that form, and workers of every version and language read it.
+/// Decides whether the members of a job's single record can be passed as separate task arguments, or the record must be passed whole.
+/// Separate arguments are used whenever a node can resolve their references, because the job's ID depends on that form, and workers of
+/// every version and language can read it.
 /// </summary>
 internal static class RecordMembers
 {
-    // These are a node's limits for one expression, and for all expressions of a task.
+    // These mirror a node's limits: the size of one expression, and the evaluation cost, in steps, of all expressions of a task.
     private const int ExpressionBytesMax = 4_096;
     private const long StepsMax = 50_000_000;
     private const int OperationSteps = 5;
 
-    /// <summary>Gives their names, or null where the value has to go whole.</summary>
+    /// <summary>Returns the names of the members, or null if the value must be passed whole.</summary>
     public static List<string>? Of(byte[] json, string? reserved)
     {
         using var written = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = int.MaxValue });
@@ -30,6 +31,7 @@ internal static class RecordMembers
             if (seen.Add(name)) names.Add(name);
         }
 
+        // A name of only letters gets a plain reference. Any other name needs an expression, which must stay within the limits.
         if (names.TrueForAll(static name => name.All(char.IsAsciiLetter))) return names;
         if (HandlerInputs.AreReserved(names)) return null;
         var steps = 0L;
@@ -37,7 +39,7 @@ internal static class RecordMembers
         {
             var expression = Encoding.UTF8.GetByteCount(JobArguments.ReferenceTo(member.Name)) - Spelling.Embed("").Length;
             if (expression > ExpressionBytesMax || steps > StepsMax) return null;
-            // It is charged for its text, its operations, a search of all members, and reading a number.
+            // A node charges an expression for its text, its operations, a search through all members, and parsing a number.
             steps += expression + OperationSteps + (names.Count * (2L + (member.Name.Length / 8)) / 8) + StepsToRead(member.Value);
         }
 

@@ -127,8 +127,8 @@ public static class RunTimeSchedules
             ? await early.CallOrHoldAsync(callAsync, change, cancel).ConfigureAwait(false)
             : await callAsync().ConfigureAwait(false);
 
-    // The settings on the class behind an interface are known only after startup. The new document may not fit the stored arguments if
-    // the caller has modified one of those objects since.
+    // Rewrites the document of a change that was held until startup, because the settings on the class behind an interface are known only
+    // then. The old document is kept if the caller has since modified an argument, because the new one might not match the stored input.
     private static CreateScheduleRequest Rebind(SwimClient client, ScheduleInCode schedule, CreateScheduleRequest request)
     {
         if (schedule.Call is null) return request;
@@ -151,7 +151,7 @@ public static class RunTimeSchedules
             await RefuseIfDeclaredAsync(client, named, cancel).ConfigureAwait(false);
         try
         {
-            // Creating the same schedule again writes nothing, whereas each replacement stays on the disk.
+            // Try to create it first. Creating an identical schedule writes nothing, whereas every replacement is written to disk.
             return await client.CreateScheduleAsync(request, cancel).ConfigureAwait(false);
         }
         catch (SwimException other) when (other.Status == StatusCode.AlreadyExists)
@@ -168,6 +168,7 @@ public static class RunTimeSchedules
             : throw new ArgumentException($"'{name}' cannot be the name of a schedule: use {ScheduleSyntax.NameRule}.", nameof(name));
     }
 
+    /// <summary>Returns the stored schedule, or null. Throws if an application declares the schedule in code.</summary>
     internal static async Task<Schedule?> FindUndeclaredAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
     {
         try
@@ -181,7 +182,8 @@ public static class RunTimeSchedules
         }
     }
 
-    // An application may not have saved its schedule yet, or may declare that it is to be removed.
+    // The declarations are checked too, because an application may not have saved its schedule yet, or may declare that it is to be
+    // removed.
     private static async Task RefuseIfDeclaredAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
     {
         var all = await client.ListDeclarationsAsync(named.Namespace, cancel).ConfigureAwait(false);

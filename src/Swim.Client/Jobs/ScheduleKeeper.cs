@@ -5,12 +5,13 @@ using Swim.Client.Chores;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Keeps the schedules of a cluster as the application declares them, and says where it cannot. A failure never stops the application:
-/// two instances that start together may well find no node ready.
+/// Keeps the cluster's schedules in line with those that the application declares in code, in the background, and reports problems in the
+/// <c>swim-schedules</c> health check. A failure never stops the application, because instances that start together may find no node ready
+/// yet.
 /// </summary>
 internal sealed class ScheduleKeeper : Chore
 {
-    /// <summary>A rollout may take so long before it is worth a word.</summary>
+    /// <summary>How long a problem must last before it is reported, because a rollout can take this long.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromHours(1);
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromMinutes(1));
@@ -27,7 +28,7 @@ internal sealed class ScheduleKeeper : Chore
         _schedules = [.. declared.All.Select(schedule => new KeptSchedule(schedule, client, log))];
         _orphans = new OrphanSearch(declared, client, log);
         _early = client.Surroundings.Nodes?.EarlySchedules;
-        // The instance that declared a schedule differently may have stopped.
+        // Run again when membership changes, because an instance that declared a schedule differently may have stopped.
         client.Surroundings.Nodes?.OnMembersChanged(Wake);
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>What an application tells its operator about the schedules in its code.</summary>
+/// <summary>Defines the log messages about the schedules that an application declares or sets in code.</summary>
 internal static partial class ScheduleLog
 {
     public const string Category = "Swim.Schedules";

@@ -5,13 +5,16 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Notices that the ticks of one schedule have been skipped or kept waiting for an hour, and says why.</summary>
+/// <summary>
+/// Detects that a declared schedule has started no run for an hour because its occurrences are skipped or kept waiting, and finds the
+/// reason. The usual cause is an earlier run that hasn't finished.
+/// </summary>
 internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogger log)
 {
     private Schedule? _seen;
     private DateTimeOffset? _warnsAt;
 
-    /// <summary>Null while the schedule starts its runs, or has not been held for long.</summary>
+    /// <summary>Gets the message for the health check, or null unless the schedule has been stalled for an hour.</summary>
     public string? Problem { get; private set; }
 
     public async Task WatchAsync(Schedule? stored, CancellationToken cancel)
@@ -47,6 +50,7 @@ internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogge
         ScheduleLog.Stalled(log, name, why);
     }
 
+    /// <summary>Returns the reason why the schedule's occurrences start no runs, or null if it isn't stalled.</summary>
     private async Task<string?> WhyHeldAsync(Schedule stored, CancellationToken cancel)
     {
         if (stored.Problem.Length > 0) return $"{stored.Problem} Remove that cause; '{CancelCommand("ID")}' ends a run that is in the way.";
@@ -74,7 +78,8 @@ internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogge
             : null;
     }
 
-    // A run that has ended since the last tick is no longer in the way. Where the last run has expired, only a rising count tells.
+    // Returns true if an occurrence was skipped after the last run's latest activity, so a run that has finished since doesn't count. If
+    // that run has been purged, only the rising count of skips is evidence.
     private bool HasSkippedAfter(Workflow? last, Schedule stored) => last is null
         ? stored.LastWorkflowId == _seen?.LastWorkflowId
         : stored.LastTickUnixMs > Math.Max(last.CreatedUnixMs, last.FinishedUnixMs);

@@ -3,7 +3,10 @@ using Swim.V1;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Logs what a node points out about a saved schedule, because most callers never see the node's reply.</summary>
+/// <summary>
+/// Logs the warnings that a node returns for a saved schedule, because most callers never look at the response. A warning about a cron
+/// expression is logged only once.
+/// </summary>
 internal sealed class ScheduleWarnings
 {
     // This exceeds the number of schedules that an application can declare, all of which it saves again every minute.

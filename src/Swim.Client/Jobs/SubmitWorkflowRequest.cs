@@ -2,10 +2,12 @@ using Swim.Client.Jobs;
 
 namespace Swim.V1;
 
-/// <content>Carries a job within the process.</content>
+/// <content>
+/// Extends the generated request, so that a job can reach a node in the same process without being written as a document.
+/// </content>
 public sealed partial class SubmitWorkflowRequest
 {
-    /// <summary>Gets the job that takes the place of the document and the input, or null. It is neither serialized nor cloned.</summary>
+    /// <summary>Gets the job that replaces the document and the input, or null. It is neither serialized nor cloned.</summary>
     internal EncodedJob? Job { get; init; }
 
     /// <summary>Gets the approximate size of <see cref="ToWire"/>, in bytes.</summary>
@@ -15,7 +17,7 @@ public sealed partial class SubmitWorkflowRequest
     internal SubmitWorkflowRequest ToWire() => Job is null ? this : new(this) { Document = Job.Document, InputJson = Job.InputJson };
 }
 
-/// <content>Carries jobs within the process.</content>
+/// <content>Extends the generated batch request, whose entries can carry jobs that aren't written as documents.</content>
 public sealed partial class SubmitWorkflowsRequest
 {
     /// <inheritdoc cref="SubmitWorkflowRequest.ToWire"/>

@@ -29,7 +29,7 @@ internal sealed partial class SwimJobs
 
     public async Task<bool> RetryAsync(string id, string @namespace = "", CancellationToken cancel = default)
     {
-        // The API would also retry the failed branch of a flow that is still running.
+        // Check the state first, because the API would also retry the failed branch of a flow that is still running.
         if (JobStatus.Of(await client.GetAsync(id, @namespace, cancel: cancel).ConfigureAwait(false)).IsOpen) return false;
         try
         {

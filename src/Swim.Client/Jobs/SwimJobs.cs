@@ -2,7 +2,10 @@ using System.Linq.Expressions;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Passes the calls of one scope to the program's client.</summary>
+/// <summary>
+/// Implements <c>ISwimJobs</c> as a scoped facade over the singleton <c>SwimClient</c>. It passes its dependency injection scope to the
+/// <c>OnEnqueue</c> callbacks.
+/// </summary>
 internal sealed partial class SwimJobs(SwimClient client, IServiceProvider scope) : ISwimJobs
 {
     public async Task<JobInfo> EnqueueAsync(LambdaExpression job, JobOptions? options = null, CancellationToken cancel = default)

@@ -6,7 +6,10 @@ using System.Text.RegularExpressions;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Finds arguments of a schedule that differ at each start, so that no two instances would ever declare the same.</summary>
+/// <summary>
+/// Finds arguments of a declared schedule that differ at each startup, such as <c>DateTime.Now</c> or a new GUID, so that a warning can be
+/// logged. No two instances would declare such a schedule identically, so it could never be changed.
+/// </summary>
 internal sealed partial class VaryingArguments : ExpressionVisitor
 {
     private static readonly Dictionary<Type, string[]> Sources = new()
@@ -25,7 +28,7 @@ internal sealed partial class VaryingArguments : ExpressionVisitor
 
     private string? _found;
 
-    /// <summary>Names the first such source that the lambda reads; null for none.</summary>
+    /// <summary>Returns the name of the first varying member that the lambda uses, or null.</summary>
     public static string? FindIn(LambdaExpression? call)
     {
         var search = new VaryingArguments();
@@ -33,7 +36,10 @@ internal sealed partial class VaryingArguments : ExpressionVisitor
         return search._found;
     }
 
-    /// <summary>Finds a clock that was read elsewhere: a time that somebody has written down rarely has fractions of a second.</summary>
+    /// <summary>
+    /// Returns a timestamp in the input that seems to come from a clock, or null. A time that was typed by hand rarely has fractional
+    /// seconds.
+    /// </summary>
     public static string? FindIn(string inputJson) => ClockReading().Match(inputJson) is { Success: true } time ? time.Value : null;
 
     protected override Expression VisitMember(MemberExpression node)
@@ -48,7 +54,7 @@ internal sealed partial class VaryingArguments : ExpressionVisitor
         return base.VisitMethodCall(node);
     }
 
-    // The end of a day and the greatest time are written with nines.
+    // Times that end in 59.999 are excluded, because the end of a day and the maximum time are written that way.
     [GeneratedRegex(@"\d{4}-\d\d-\d\dT\d\d:\d\d:(?!59\.999)\d\d\.\d{0,8}[1-9]")]
     private static partial Regex ClockReading();
 

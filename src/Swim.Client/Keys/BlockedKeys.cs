@@ -3,7 +3,10 @@ using Swim.V1;
 
 namespace Swim.Client.Keys;
 
-/// <summary>The keys of a batch for which a call has failed in a way that may pass. Their later calls are not sent.</summary>
+/// <summary>
+/// Tracks the job keys in a batch for which a submission has failed transiently. <c>BatchSender</c> doesn't send later entries with those
+/// keys, so that each key's entries stay in order when the batch is submitted again.
+/// </summary>
 internal sealed class BlockedKeys
 {
     private readonly Dictionary<(string Namespace, string Key), SwimException> _failures = [];

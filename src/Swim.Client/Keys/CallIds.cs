@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace Swim.Client.Keys;
 
-/// <summary>Draws the IDs that name and order the calls with one key, and repeats a call whose ID a node finds out of order.</summary>
+/// <summary>
+/// Generates call IDs, and retries a call whose ID a node rejects as out of order. A call ID is a timestamp with random bits. It orders the
+/// submissions and cancellations of one job key, even if they arrive late or twice. See docs/internals/jobs.md.
+/// </summary>
 internal static class CallIds
 {
     public const string OutOfOrder = "CALL_OUT_OF_ORDER";
@@ -14,21 +17,26 @@ internal static class CallIds
 
     private const int RepeatsMax = 3;
 
-    // Nodes accept no call from further ahead. So after a clock was set back, rising times would keep outbox rows waiting.
+    // IDs keep rising after the clock is set back, but only by this much ahead of it. Nodes accept no call from further ahead, so such IDs
+    // would keep outbox rows waiting.
     private const long AheadUsMax = 500_000;
 
     private static readonly long UnixMsMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    // Each test cluster has a clock of its own.
+    // The last timestamp that was issued, for each clock, because each test cluster has its own.
     private static readonly ConditionalWeakTable<TimeProvider, StrongBox<long>> LatestUs = [];
 
-    /// <summary>Returns 16 hexadecimal digits of microseconds since 1970, which rise within the process, and 16 random ones.</summary>
+    /// <summary>
+    /// Returns a new call ID: 16 hexadecimal digits of Unix microseconds, which increase within the process, followed by 16 random digits.
+    /// </summary>
     public static string Draw(Surroundings surroundings) => TextOf(NextUs(surroundings.Time), surroundings.NewGuid());
 
-    /// <summary>Returns the same ID whenever it is given the same time and GUID.</summary>
+    /// <summary>Returns the call ID for a time and a GUID. The same arguments always give the same ID.</summary>
     public static string Of(long unixMs, Guid random) => TextOf(Math.Clamp(unixMs, 1, UnixMsMax) * 1_000, random);
 
-    /// <summary>Makes a call. If a node offers another ID for it, <paramref name="accept"/> gets that, and the call is repeated.</summary>
+    /// <summary>
+    /// Makes a call. If a node rejects its ID and offers another, passes that ID to <paramref name="accept"/> and repeats the call.
+    /// </summary>
     public static async Task<T> SendInOrderAsync<T>(Func<Task<T>> send, Action<string> accept)
     {
         for (var repeats = 0; ; repeats++)

@@ -3,12 +3,12 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Client.Keys;
 
 /// <summary>
-/// Warns when a program cancels the key of a continuation that it has recently enqueued. The cluster can't notice that mistake, because
-/// it stores a continuation with its parent and not with its key.
+/// Warns when an application cancels the job key of a continuation that it has recently enqueued, which has no effect. The cluster can't
+/// notice that mistake, because it stores a continuation with its parent and not with its key.
 /// </summary>
 internal sealed partial class ContinuationKeys(ILogger log)
 {
-    // A key overwrites any other key with the same slot, which bounds the memory.
+    // A hash table in which a key overwrites any other key with the same slot, which bounds the memory.
     private readonly string?[] _recent = new string?[1_024];
 
     public void OnEnqueued(string key) => _recent[SlotOf(key)] = key;

@@ -3,12 +3,15 @@ using Swim.V1;
 
 namespace Swim.Client.Keys;
 
-/// <summary>Splits a batch so that the calls with one key are sent one after another. A node serves a batch in any order.</summary>
+/// <summary>
+/// Splits a batch into rounds, so that requests with the same job key are sent one after another. A node processes the entries of one batch
+/// call in any order.
+/// </summary>
 internal static class KeyOrder
 {
     /// <summary>
-    /// Returns the positions of the requests, round by round. Only the keys of requests that <paramref name="needsOrder"/> take more than
-    /// one round. Their requests go by <paramref name="rank"/>, and then by position.
+    /// Returns the indexes of the requests for each round. A key is spread over several rounds only if one of its requests satisfies
+    /// <paramref name="needsOrder"/>. Its requests are then ordered by <paramref name="rank"/>, and then by index.
     /// </summary>
     public static List<List<int>> RoundsOf(
         IReadOnlyList<SubmitWorkflowRequest> requests, Func<SubmitWorkflowRequest, bool> needsOrder,

@@ -7,8 +7,9 @@ using System.Text;
 namespace Swim.Client.Security;
 
 /// <summary>
-/// What a token says: whom to believe, where they are, who it is for, what that one may do, until when. Anybody can read it; only who has
-/// the key can sign or verify it. The bytes are in docs/internals/protocol.md.
+/// Represents a signed token: an access token for a user, or a join token for a new node. It holds the identity of the cluster to trust,
+/// the nodes' addresses, the holder's name and grants, and an expiry time. Anyone can read a token, but signing or verifying it needs the
+/// cluster key. docs/internals/protocol.md describes the format.
 /// </summary>
 internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expires)
 {
@@ -18,16 +19,16 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     private const int KeyAt = 1, PinAt = 9, EndAt = 41, IdAt = 45, TextsAt = 53, MacBytes = 16, CheckBytes = 4;
     private const byte Format = 1;
 
-    /// <summary>The fingerprint of the key that signed.</summary>
+    /// <summary>Gets the fingerprint of the cluster key that signed the token.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>The pin of that key's root.</summary>
+    /// <summary>Gets the pin of that key's root certificate, which is the hash of its public key.</summary>
     public string Pin { get; init; } = "";
 
-    /// <summary>Empty for any cluster that has the key.</summary>
+    /// <summary>Gets the cluster's name, or an empty string for any cluster that has the key.</summary>
     public string Cluster { get; init; } = "";
 
-    /// <summary>Of nodes, with commas between them.</summary>
+    /// <summary>Gets the addresses of nodes, separated by commas.</summary>
     public string Addresses { get; init; } = "";
 
     public string Name { get; init; } = "";
@@ -38,7 +39,7 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
 
     public IReadOnlyList<ServerAddress> Servers => ServerAddress.TryParseList(Addresses, out var servers, out _) ? servers : [];
 
-    // As they were read, up to and with the signature.
+    // The bytes that were parsed, up to and including the signature.
     private byte[] Signed { get; init; } = [];
 
     public static ulong NewId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
@@ -46,11 +47,14 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     public static bool TryParseId(string text, out ulong id) =>
         ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out id) && text.Length == 2 * sizeof(ulong);
 
-    /// <summary>Without the quotes, line breaks and marks that mail, editors and terminals add.</summary>
+    /// <summary>Removes the quotes, white space and byte order marks that email, editors and terminals add.</summary>
     public static string Clean(string text) =>
         string.Concat(text.Where(static unit => !char.IsWhiteSpace(unit) && unit is not ('"' or '\'' or '\uFEFF')));
 
-    /// <summary>The end of a sentence on why the text is no token of that kind, or null. It never repeats the text.</summary>
+    /// <summary>
+    /// Returns null if the text is a token with this prefix. Otherwise, returns an error text that continues a sentence. The error never
+    /// quotes the token, which is a secret.
+    /// </summary>
     public static string? FaultIn(string text, string prefix) => Read(text) switch
     {
         { } token when token.Prefix == prefix => null,
@@ -60,7 +64,7 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
         _ => $"is not a token: one begins with {prefix}.",
     };
 
-    /// <summary>What it says, not yet believed; null for what is no whole token.</summary>
+    /// <summary>Parses a token without verifying its signature. Returns null if the text isn't a complete token.</summary>
     public static ClusterToken? Read(string text)
     {
         if (BytesOf(text) is not { } bytes) return null;
@@ -78,7 +82,7 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
         };
     }
 
-    /// <summary>The token as text. Each of its texts must have at most <see cref="TextBytesMax"/> bytes.</summary>
+    /// <summary>Signs the token, and returns it as text. Each string field must have at most <see cref="TextBytesMax"/> bytes.</summary>
     public string Sign(byte[] key)
     {
         byte[] head = [Format, .. Convert.FromHexString(Key), .. Convert.FromHexString(Pin), .. new byte[TextsAt - EndAt]];
@@ -90,13 +94,13 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
         return Prefix + Base64Url.EncodeToString([.. signed, .. CheckOf(signed)]);
     }
 
-    /// <summary>Of a token that was read.</summary>
+    /// <summary>Verifies the signature of a token that <c>Read</c> has parsed.</summary>
     public bool IsSignedWith(byte[] key) =>
         CryptographicOperations.FixedTimeEquals(MacOf(key, Signed.AsSpan(..^MacBytes)), Signed.AsSpan(^MacBytes..));
 
     private static byte[] MacOf(byte[] key, ReadOnlySpan<byte> body) => HMACSHA256.HashData(key, body)[..MacBytes];
 
-    // It tells a bad copy and proves nothing.
+    // The checksum detects a token that was copied incorrectly. It provides no security.
     private static byte[] CheckOf(ReadOnlySpan<byte> signed) => SHA256.HashData(signed)[..CheckBytes];
 
     private static byte[]? BytesOf(string text)

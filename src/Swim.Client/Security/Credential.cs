@@ -2,24 +2,27 @@ using Grpc.Core;
 
 namespace Swim.Client.Security;
 
-/// <summary>The token of a client, from wherever its options say.</summary>
+/// <summary>
+/// Supplies a client's access token from the source that its options or the environment name: a delegate, a string or a file. The source is
+/// read for every call, so that the token can be rotated without a restart.
+/// </summary>
 internal sealed class Credential(string source, Func<string> read)
 {
     public const string Variable = "SWIM_TOKEN", FileVariable = "SWIM_TOKEN_FILE";
     private const int FileLengthMax = 4_096;
     private volatile Reading? _last;
 
-    /// <summary>What the token of this moment says.</summary>
+    /// <summary>Gets the current token, parsed.</summary>
     public ClusterToken Token => Current.Token;
 
-    /// <summary>The token of this moment.</summary>
+    /// <summary>Gets the text of the current token.</summary>
     public string Text => Current.Text;
 
-    // A file may be empty or missing for the moment in which it is replaced.
+    // Falls back to the last valid token, because a file may be briefly empty or missing while it is being replaced.
     private Reading Current => Refresh() is var fault && _last is { } last
         ? last : throw new SwimException(StatusCode.Unauthenticated, "TOKEN_INVALID", fault!, false);
 
-    /// <summary>Null for a client without a token.</summary>
+    /// <summary>Returns the credential that the options select, or null if the client has no token.</summary>
     public static Credential? Of(SwimClientOptions options) => options switch
     {
         { TokenProvider: { } provider } => new(nameof(options.TokenProvider), provider),
@@ -29,12 +32,12 @@ internal sealed class Credential(string source, Func<string> read)
         _ => Of(Environment.GetEnvironmentVariable),
     };
 
-    /// <summary>Null if neither variable is set.</summary>
+    /// <summary>Returns the credential from the environment variables, or null if neither is set.</summary>
     public static Credential? Of(Func<string, string?> environment) =>
         environment(Variable)?.Trim() is { Length: > 0 } token ? new(Variable, () => token)
         : environment(FileVariable)?.Trim() is { Length: > 0 } file ? OfFile(FileVariable, file) : null;
 
-    /// <summary>The beginning of a text, which is more than any token has.</summary>
+    /// <summary>Reads the beginning of a stream, which is enough for any token.</summary>
     public static string ReadFrom(Stream stream)
     {
         using var reader = new StreamReader(stream);
@@ -63,7 +66,7 @@ internal sealed class Credential(string source, Func<string> read)
     /// <summary>Adds the token to the headers of a call.</summary>
     public Metadata AddTo(Metadata headers) => [.. headers, new("authorization", $"Bearer {Text}")];
 
-    // The error of the file system would repeat a token that was given for a path.
+    // If a token was passed as the path by mistake, the file system's error message would reveal it.
     private static Credential OfFile(string source, string path) => new($"The file in {source}", () =>
         ClusterToken.Read(path) is null ? ReadFrom(File.OpenRead(path)) : throw new IOException("that is a token, not a path."));
 

@@ -6,12 +6,12 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swim.Client.Security;
 
 /// <summary>
-/// What the certificate of a node proves. It carries its root among its names, since a handshake does not send roots: so a pin is all
-/// that the other end needs.
+/// Holds the result of validating a node's TLS certificate. The certificate embeds its root certificate in a subject alternative name,
+/// because a handshake doesn't send roots. The other side therefore needs to know only the root's pin, which is the hash of its public key.
 /// </summary>
-/// <param name="Node">The node's ID; empty unless a trusted root signed it.</param>
-/// <param name="Pin">Of that root.</param>
-/// <param name="Fault">The end of a sentence on why the certificate is not accepted; null if it is.</param>
+/// <param name="Node">The node's ID, or an empty string unless a trusted root signed the certificate.</param>
+/// <param name="Pin">The pin of that root.</param>
+/// <param name="Fault">The reason why the certificate is rejected, as the end of a sentence, or null if it is accepted.</param>
 internal sealed record NodeProof(string Node, string Pin, string? Fault)
 {
     public const string NodeUri = "swim:node:", RootUri = "swim:root:";
@@ -23,20 +23,23 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
     private static readonly NodeProof NoNode =
         new("", "", "is not signed with a known key, and is not that of a node. If a proxy ends TLS there, let it pass TCP through");
 
-    /// <summary>SHA-256 of a root's public key, in hexadecimal digits. The root's other bytes differ from node to node.</summary>
+    /// <summary>
+    /// Returns the SHA-256 hash of a root's public key, in hexadecimal. Only the key is hashed, because the root's other bytes differ
+    /// between nodes.
+    /// </summary>
     public static string PinOf(PublicKey key) => Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
 
-    /// <summary>Trusts nobody, and fetches nothing that a stranger's certificate points to.</summary>
+    /// <summary>Returns a chain policy that trusts no root, and downloads nothing that an untrusted certificate points to.</summary>
     public static X509ChainPolicy OfflinePolicy() => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,
         RevocationMode = X509RevocationMode.NoCheck,
         DisableCertificateDownloads = true,
-        // Judged apart, to say that it is the clocks.
+        // The validity period is checked separately, so that the error can point to the clocks.
         VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
     };
 
-    /// <summary>Judges a stranger's certificate; never throws.</summary>
+    /// <summary>Validates an untrusted certificate. This method never throws.</summary>
     public static NodeProof Of(X509Certificate? presented, Func<string, bool> isTrusted, DateTimeOffset now)
     {
         try
@@ -53,7 +56,7 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
         }
     }
 
-    /// <summary>The root that a certificate claims.</summary>
+    /// <summary>Returns the root that a certificate claims to have, without verifying it.</summary>
     public static X509Certificate2 RootOf(X509Certificate2 leaf) =>
         X509CertificateLoader.LoadCertificate(Base64Url.DecodeFromChars(NameIn(leaf, RootUri)));
 
@@ -77,7 +80,7 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
     private static string NameIn(X509Certificate2 leaf, string prefix) =>
         FindName(leaf, prefix) ?? throw new FormatException($"The certificate has no name {prefix}.");
 
-    // The framework lists the DNS names and addresses of this extension, but not its URIs.
+    // The extension is parsed here, because .NET exposes its DNS names and IP addresses, but not its URIs.
     private static string? FindName(X509Certificate2 leaf, string prefix)
     {
         var names = new AsnReader(leaf.Extensions[NamesOid]?.RawData, AsnEncodingRules.DER).ReadSequence();

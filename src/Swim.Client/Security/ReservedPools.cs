@@ -5,7 +5,7 @@ namespace Swim.Client.Security;
 /// registered, the application's node requires TLS, and <c>MapSwim</c> rejects documents that use these pools.
 /// </summary>
 /// <param name="Name">The name of a pool. Pools whose names continue it after a period are reserved too.</param>
-/// <param name="Owner">The registration method that messages name.</param>
+/// <param name="Owner">The name of the registration method that reserved the pools, for error messages.</param>
 internal sealed record ReservedPools(string Name, string Owner)
 {
     public bool HasTool(string tool) =>

@@ -6,26 +6,26 @@ using System.Security.Authentication;
 namespace Swim.Client.Security;
 
 /// <summary>
-/// Opens a TLS connection to a node. An HTTP handler would fix roots and certificate at its first use; so this runs in its
-/// <c>ConnectCallback</c>, and the address stays <c>http://</c>.
+/// Opens a TLS connection to a node, and validates the node's certificate by its root. It runs in an HTTP handler's <c>ConnectCallback</c>,
+/// with an <c>http://</c> address, because the handler's own TLS support would fix the roots and the client certificate at its first use.
 /// </summary>
-/// <param name="Key">The fingerprint of the key whose certificate the node is asked for: while keys change it has several.</param>
-/// <param name="IsTrusted">Judges the pin of a root. The name that was dialled does not count.</param>
-/// <param name="Now">By the caller's clock.</param>
+/// <param name="Key">The fingerprint of the cluster key whose certificate is requested. A node has several during a key rotation.</param>
+/// <param name="IsTrusted">Returns whether the root with a given pin (public key hash) is trusted. The host name isn't checked.</param>
+/// <param name="Now">The current time by the caller's clock.</param>
 internal sealed record TlsDial(string Key, Func<string, bool> IsTrusted, DateTimeOffset Now)
 {
-    /// <summary>For connection and handshake together: on a busy machine a first handshake takes seconds.</summary>
+    /// <summary>The time limit for connecting and the handshake together. On a busy machine, the first handshake takes seconds.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan TcpPatience = TimeSpan.FromSeconds(3);
 
-    /// <summary>The caller's own certificate, if it is a node.</summary>
+    /// <summary>Gets the caller's own certificate if the caller is a node, or null.</summary>
     public SslStreamCertificateContext? Own { get; init; }
 
-    /// <summary>Trusts the cluster that signed the token.</summary>
+    /// <summary>Creates a connector that trusts the cluster that signed the token.</summary>
     public static TlsDial For(ClusterToken token) => new(token.Key, token.Pin.Equals, DateTimeOffset.UtcNow);
 
-    /// <summary>The server name that asks for the certificate of a key.</summary>
+    /// <summary>Returns the TLS server name (SNI) that requests the certificate of a key.</summary>
     public static string ServerNameOf(string key) => $"{key}.swim.invalid";
 
     public static async Task<Stream> ConnectTcpAsync(DnsEndPoint target, CancellationToken cancel)
@@ -42,7 +42,7 @@ internal sealed record TlsDial(string Key, Func<string, bool> IsTrusted, DateTim
         }
     }
 
-    /// <summary>True if the other end shows any certificate. Nothing is sent but the handshake.</summary>
+    /// <summary>Returns true if the server presents any certificate. Nothing is sent except the handshake.</summary>
     public static async Task<bool> HasTlsAsync(DnsEndPoint target, CancellationToken cancel)
     {
         try
@@ -57,11 +57,11 @@ internal sealed record TlsDial(string Key, Func<string, bool> IsTrusted, DateTim
         }
     }
 
-    /// <exception cref="HandshakeException">The other end is reached, but does not prove itself.</exception>
+    /// <exception cref="HandshakeException">The server was reached, but didn't prove that it is a node of the cluster.</exception>
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint target, CancellationToken cancel) =>
         await SecureAsync(await ConnectTcpAsync(target, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
 
-    /// <summary>Takes over an open connection, and closes it on failure.</summary>
+    /// <summary>Performs the handshake on an open connection, and closes the connection if that fails.</summary>
     public async Task<SslStream> SecureAsync(Stream connection, CancellationToken cancel)
     {
         NodeProof? proof = null;
@@ -91,11 +91,13 @@ internal sealed record TlsDial(string Key, Func<string, bool> IsTrusted, DateTim
     };
 }
 
-/// <summary>The other end did not prove that it is a node of the cluster. The message is the end of a sentence.</summary>
+/// <summary>
+/// The exception that is thrown when a server doesn't prove that it is a node of the cluster. Its message is the end of a sentence.
+/// </summary>
 internal sealed class HandshakeException(string? certificateFault, Exception inner) : IOException(
     certificateFault is null ? "it does not answer by TLS: it runs without --tls, is starting or stopping, or that is not its gRPC port"
         : $"its certificate {certificateFault}", inner)
 {
-    /// <summary>True if it speaks TLS.</summary>
+    /// <summary>Gets whether the server presented a certificate, which shows that it uses TLS.</summary>
     public bool HasCertificate { get; } = certificateFault is not null;
 }

@@ -3,8 +3,8 @@ using System.Net;
 namespace Swim.Client.Security;
 
 /// <summary>
-/// Calls one node by TLS if it has that, else in clear text and without the token. Each new connection finds out which: while a cluster
-/// moves to TLS its nodes differ, and each changes when it restarts.
+/// Sends HTTP requests to one node over TLS if the node supports it, and otherwise in clear text and without the token. The CLI needs this
+/// while a cluster migrates to TLS. Each new connection detects the mode, because a node changes it when it restarts.
 /// </summary>
 internal sealed class TlsOrClearHandler : HttpMessageHandler
 {
@@ -27,7 +27,7 @@ internal sealed class TlsOrClearHandler : HttpMessageHandler
         }
         catch (HttpRequestException fault) when (fault.InnerException is HasTlsException or HandshakeException { HasCertificate: false })
         {
-            // No connection was opened, so nothing of the request has been sent.
+            // Retry in the other mode. No connection was opened, so no part of the request has been sent.
             return await ByAsync(_isClear = !wasClear).ConfigureAwait(false);
         }
 

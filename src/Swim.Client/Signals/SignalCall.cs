@@ -4,21 +4,23 @@ using Swim.V1;
 namespace Swim.Client.Signals;
 
 /// <summary>
-/// Sends one signal or request, and follows runs that have continued as new ones. It keeps one event ID, and never goes back to an earlier
-/// run, so exactly one run receives the signal. Design: docs/internals/entities.md.
+/// Sends one signal or request to a workflow. If the run has continued as a new run, the node redirects the call, and this class follows.
+/// It keeps one event ID and never goes back to an earlier run, so exactly one run receives the signal. See docs/internals/entities.md.
 /// </summary>
 internal sealed class SignalCall(Caller caller, SwimClientOptions options, SignalWorkflowRequest request)
 {
-    // This is short, so that a request soon leaves a node that has stopped responding.
+    // This is short, so that a request soon fails over from a node that has stopped responding.
     private const int ReplyWaitMs = 5_000;
 
-    // Counts the messages that were sent, except for those that a redirect has answered.
+    // The number of messages sent, not counting those that were answered with a redirect.
     private int _tries;
 
-    /// <summary>After an exception, false only if the signal certainly wasn't stored by an earlier try.</summary>
+    /// <summary>Gets whether an earlier try may have stored the signal before the last try failed.</summary>
     public bool WasRepeated => _tries > 1;
 
-    /// <summary>Sends the signal. If it asks to wait, the response has the reply unless that wait has expired.</summary>
+    /// <summary>
+    /// Sends the signal. If the request has a <c>WaitMs</c>, the response contains the reply unless that wait has expired.
+    /// </summary>
     public Task<SignalWorkflowResponse> SendAsync(CancellationToken cancel) => FollowAsync(timeout: null, cancel);
 
     /// <summary>Sends the signal as a request, and repeats it until the response has the reply.</summary>

@@ -4,7 +4,10 @@ using Swim.V1;
 
 namespace Swim.Client.Signals;
 
-/// <summary>Gives signals and requests their event IDs, and sends each as a <see cref="SignalCall"/>.</summary>
+/// <summary>
+/// Sends a client's signals and requests. It generates an event ID if the caller gave none, so that retries are deduplicated, and sends
+/// each as a <see cref="SignalCall"/>.
+/// </summary>
 internal sealed class SignalSender(Caller caller, SwimClientOptions options, Func<string> newEventId, EnqueueWarnings warnings)
 {
     /// <inheritdoc cref="SignalCall.SendAsync"/>
@@ -27,7 +30,7 @@ internal sealed class SignalSender(Caller caller, SwimClientOptions options, Fun
         }
         catch (SwimException deleted) when (deleted.Status == StatusCode.NotFound)
         {
-            // The run may have taken the signal before it was deleted, so nobody may send it elsewhere.
+            // An earlier try may have delivered the signal before the run was deleted. The caller must then not send it to another run.
             deleted.MayHaveArrived = call.WasRepeated;
             throw;
         }

@@ -4,21 +4,26 @@ using Swim.V1;
 namespace Swim.Client.Signals;
 
 /// <summary>
-/// Remembers which run of a chain took the last signal of a handle or an entity, so that the next signal goes there directly. It is
-/// thread-safe.
+/// Sends the signals of a <c>WorkflowHandle</c> or a <c>SwimEntity</c>. A workflow method can continue as a chain of new runs, so this
+/// class remembers which run received the last signal, and sends the next one there directly. It is thread-safe.
 /// </summary>
 internal sealed class SignalTarget(SwimClient client, string @namespace, Func<CancellationToken, Task<string>> findRun)
 {
     private volatile string? _lastRun;
 
-    /// <summary>True if a signal follows a run that has lost its key to the run that has the key.</summary>
+    /// <summary>
+    /// Gets whether a signal is forwarded from a run that has lost its job key to the run that has the key. Entities set this.
+    /// </summary>
     public bool FollowsKey { get; init; }
 
-    /// <summary>Sends a signal, or a request if <paramref name="waitsForReply"/> is set. A null event ID stands for a new one.</summary>
+    /// <summary>
+    /// Sends a signal, or a request if <paramref name="waitsForReply"/> is set. If the event ID is null, one is generated.
+    /// </summary>
     public async Task<SignalWorkflowResponse> SendAsync(
         string name, string payloadJson, string? eventId, bool waitsForReply, CancellationToken cancel)
     {
-        // A repeated call must start at the same run as the first, or it could miss the run that already has the signal.
+        // A call with its own event ID may be a repeat. On a handle, it must start at the same run as the first call, or it could miss the
+        // run that already has the signal.
         if (_lastRun is { } last && (eventId is null || FollowsKey))
         {
             try
@@ -27,7 +32,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
             }
             catch (SwimException deleted) when (deleted.Status == StatusCode.NotFound)
             {
-                // Other senders have moved the chain on, and the remembered run has expired since.
+                // Other senders have advanced the chain, and the remembered run has been purged since.
                 _lastRun = null;
                 if (deleted.MayHaveArrived) throw;
             }
@@ -68,7 +73,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
             : client.Json.ForHandlers.Read<TReply>(reply.Json)!;
     }
 
-    /// <summary>Returns an event ID that the application has passed, or throws if it is empty.</summary>
+    /// <summary>Returns the event ID that the application has passed, or throws if it is empty.</summary>
     public static string? Checked(string? eventId) =>
         eventId is "" ? throw new ArgumentException("An event ID can't be empty. Pass null to generate one.", nameof(eventId)) : eventId;
 }

@@ -1,6 +1,9 @@
 namespace Swim.Client;
 
-/// <summary>Writes names into suggested commands, so that pasting one into a POSIX shell acts on the same object.</summary>
+/// <summary>
+/// Quotes names for the <c>swim</c> commands that messages suggest, so that pasting a command into a POSIX shell acts on the intended
+/// object.
+/// </summary>
 internal static class ShellText
 {
     /// <summary>Returns the option with a leading space, or nothing for the default namespace.</summary>

@@ -1,9 +1,9 @@
 namespace Swim.Client;
 
-/// <summary>Names types in messages.</summary>
+/// <summary>Formats the names of types and members for error messages and logs, as they are written in C#.</summary>
 internal static class TypeNames
 {
-    /// <summary>Gives the name with its type arguments, such as <c>List&lt;Fee&gt;</c>.</summary>
+    /// <summary>Returns the name with its type arguments, such as <c>List&lt;Fee&gt;</c>.</summary>
     public static string Of(Type type)
     {
         if (type.IsArray) return $"{Of(type.GetElementType()!)}[]";

@@ -6,47 +6,54 @@ using Swim.V1;
 
 namespace Swim.Client;
 
-/// <summary>Tells what a failed call means: whose failure it was, and what to say about it.</summary>
+/// <summary>
+/// Classifies failed gRPC calls for the client's failover logic, and converts them into a <c>SwimException</c> with a useful message.
+/// </summary>
 internal static class CallFailure
 {
-    /// <summary>No node answered.</summary>
+    /// <summary>The error code for a call that reached no node.</summary>
     public const string Unreachable = "UNREACHABLE";
 
-    /// <summary>The time for the call ran out.</summary>
+    /// <summary>The error code for a call that ran out of time.</summary>
     public const string Timeout = "TIMEOUT";
 
-    /// <summary>The workflow was deleted.</summary>
+    /// <summary>The error code for a workflow that has been deleted.</summary>
     public const string Collected = "COLLECTED";
 
-    // Said by a node that was given more than it can answer in time.
+    // A node returns this code when it has more requests than it can answer in time.
     private const string Busy = "BUSY";
     private const string QueueFull = "QUEUE_FULL";
 
     private const string ErrorTrailer = "swim-error-bin";
 
-    /// <summary>True when another node may do better: this one cannot be reached, cannot serve the call now, has too much to do or is too slow.</summary>
+    /// <summary>Returns true if another node might succeed, because this one is unreachable, unavailable, overloaded or too slow.</summary>
     public static bool IsOfThisServer(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure)
         || ErrorOf(failure)?.Code is Busy or QueueFull or "RATE_LIMITED";
 
-    /// <summary>True if a node has rejected the request, and would reject it again.</summary>
+    /// <summary>Returns true if a node has rejected the request, and would reject it again.</summary>
     public static bool IsPermanentRefusal(RpcException failure) => ErrorOf(failure) is { Retryable: false };
 
-    /// <summary>True where the connection broke during the call, so that the server may have done what it asked.</summary>
+    /// <summary>Returns true if the connection broke during the call, so that the server may have processed the request.</summary>
     public static bool MayHaveArrived(RpcException failure) =>
         CausesOf(failure).Any(IsCutConnection) && !CausesOf(failure).Any(static cause => cause is HandshakeException);
 
-    /// <summary>True where only a member which is down could answer. A request should not wait for its restart.</summary>
+    /// <summary>
+    /// Returns true if only a member that is down could respond. The call then isn't retried, because it shouldn't wait for a restart.
+    /// </summary>
     public static bool AwaitsMember(SwimException failure) => failure.Code == "NO_REPLICA_REACHABLE" && failure.RetryAfter > TimeSpan.Zero;
 
-    /// <summary>Of two failures of one call the one that tells more: what a server said before its silence, its silence before its absence.</summary>
+    /// <summary>
+    /// Returns the more informative of two failures of one call. A server's own error ranks above a timeout, which ranks above an
+    /// unreachable server.
+    /// </summary>
     public static SwimException MoreTelling(SwimException? one, SwimException other)
     {
         return one is null || Rank(one) < Rank(other) ? other : one;
         static int Rank(SwimException failure) => failure.Code switch { Unreachable => 0, Timeout => 1, _ => 2 };
     }
 
-    /// <summary>A timeout that also quotes the refusal of an earlier try, which is its likely cause.</summary>
+    /// <summary>Returns a timeout error that also quotes the rejection of an earlier try, which is the likely cause.</summary>
     public static SwimException After(SwimException refusal, SwimException timeout)
     {
         var message = $"{timeout.Message} An earlier try was refused with {refusal.Code}: {refusal.Message}";
@@ -56,7 +63,10 @@ internal static class CallFailure
         };
     }
 
-    /// <summary>What <paramref name="failure"/> is to the caller; <paramref name="server"/> names the server or servers that were asked.</summary>
+    /// <summary>
+    /// Converts <paramref name="failure"/> into the exception for the application. <paramref name="server"/> names the servers that were
+    /// tried.
+    /// </summary>
     public static SwimException Describe(RpcException failure, string server, string? advice = null)
     {
         if (ErrorOf(failure) is { } error) return Describe(failure.StatusCode, error, failure);
@@ -75,7 +85,7 @@ internal static class CallFailure
             : new SwimException(failure.StatusCode, NameOf(failure.StatusCode), $"{server}: {failure.Status.Detail}", failure.StatusCode == StatusCode.Unavailable, inner: failure);
     }
 
-    /// <summary>What a node has said.</summary>
+    /// <summary>Converts an error that a node has returned into an exception.</summary>
     public static SwimException Describe(StatusCode status, Error error, Exception? inner = null)
     {
         var after = TimeSpan.FromMilliseconds(Math.Clamp(error.RetryAfterMs, 0, int.MaxValue));
@@ -87,13 +97,15 @@ internal static class CallFailure
         };
     }
 
-    /// <summary>The name that gRPC or a proto gives a value in writing: <c>INVALID_ARGUMENT</c> for InvalidArgument.</summary>
+    /// <summary>
+    /// Returns an enum value's name as gRPC and protobuf write it, such as <c>INVALID_ARGUMENT</c> for <c>InvalidArgument</c>.
+    /// </summary>
     public static string NameOf<T>(T value)
         where T : struct, Enum =>
         string.Concat(value.ToString().Select((c, i) => i > 0 && char.IsUpper(c) ? $"_{c}" : $"{char.ToUpperInvariant(c)}"));
 
-    // What a server sends carries no exception: with one of the network the connection failed, before the call or during it.
-    // A connection that took too long to open ends the call as cancelled, without a word; whether the caller cancelled is asked before.
+    // A status from the server has no inner exception, so a network exception means that the connection failed, before or during the call.
+    // A connect timeout shows up only as `Cancelled`. Callers have already ruled out a cancellation by the application.
     private static bool IsBrokenConnection(RpcException failure) => failure.StatusCode == StatusCode.Cancelled
         || (failure.StatusCode != StatusCode.DeadlineExceeded && CausesOf(failure).Any(IsOfNetwork));
 
@@ -111,7 +123,7 @@ internal static class CallFailure
         }
         catch (InvalidProtocolBufferException)
         {
-            return null; // The status itself still says what kind of failure it was.
+            return null; // The gRPC status still shows the kind of failure.
         }
     }
 

@@ -9,11 +9,14 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client;
 
 /// <summary>
-/// Makes calls to whichever server answers. A call goes to the server that answered last, and from there to each next one while the
-/// failure is the server's own; then, after a pause, around again, as long as the call has time and rounds left. One server is asked at
-/// a time. With a single server, <see cref="HedgingInterceptor"/> recovers from a lost response. The client of an embedded node
-/// returns to that node: see <see cref="Failback"/>.
+/// Makes the client's gRPC calls, with failover and retries. A call starts at the server that responded last, and tries the other servers
+/// one at a time while the failures are specific to a server. It then waits and starts another round, until its time or its rounds are used
+/// up.
 /// </summary>
+/// <remarks>
+/// With a single server, <c>HedgingInterceptor</c> recovers from a lost response instead. A client with an embedded node returns to that
+/// node after a failover, as <c>Failback</c> describes.
+/// </remarks>
 internal sealed class Caller : IDisposable
 {
     private const int TriesOfPages = 3;
@@ -40,7 +43,7 @@ internal sealed class Caller : IDisposable
         };
     }
 
-    /// <summary>What is worth telling the program's operator.</summary>
+    /// <summary>Gets the client's logger.</summary>
     public ILogger Log { get; }
 
     /// <summary>The index of the server that the next call tries first.</summary>
@@ -49,7 +52,9 @@ internal sealed class Caller : IDisposable
     // All nodes of a test cluster are in this process, and none is closer than another.
     private bool HasOwnNode => _local is not (null or ISimulatedNodes) && _pool.IsInProcess(Failback.OwnServer);
 
-    /// <summary><c>GetWorkflow</c>, with that long to answer beside the wait; page by page where it has more tasks than one answer takes.</summary>
+    /// <summary>
+    /// Calls <c>GetWorkflow</c>, and merges all pages of tasks. <c>timeout</c> is the time limit in addition to <c>wait</c>.
+    /// </summary>
     public async Task<Workflow> GetAsync(string workflowId, string @namespace, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel, string taskId = "")
     {
         var request = new GetWorkflowRequest { WorkflowId = workflowId, Namespace = @namespace, WaitMs = (int)wait.TotalMilliseconds, TaskId = taskId, PageSize = int.MaxValue };
@@ -66,20 +71,20 @@ internal sealed class Caller : IDisposable
                 workflow.NextPageToken = page.NextPageToken;
             }
 
-            // A page may come from a server that has not heard of the end yet.
+            // Start over if a finished workflow has unfinished tasks, because a later page may have come from a server that is behind.
             if (tries == TriesOfPages || !workflow.State.HasEnded() || workflow.Tasks.All(static task => task.State >= TaskState.Succeeded)) return workflow;
         }
     }
 
-    /// <summary><c>WatchWorkflow</c>.</summary>
+    /// <summary>Opens a <c>WatchWorkflow</c> stream.</summary>
     public Task<ServerStream<WatchWorkflowResponse>> WatchAsync(WatchWorkflowRequest request, CancellationToken cancel) =>
         OpenAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).WatchWorkflow(request, call), cancel);
 
-    /// <summary><c>WatchMembers</c> of the first server that takes it.</summary>
+    /// <summary>Opens a <c>WatchMembers</c> stream on the first server that accepts it.</summary>
     public Task<ServerStream<WatchMembersResponse>> WatchMembersAsync(CancellationToken cancel) =>
         OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).WatchMembers(new WatchMembersRequest(), call), cancel);
 
-    /// <summary>A stream of the first server that accepts it.</summary>
+    /// <summary>Opens a stream on the first server that accepts it.</summary>
     public async Task<ServerStream<T>> OpenOnAnyAsync<T>(Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
     {
         for (var others = _pool.Count - 1; ; others--)
@@ -90,18 +95,18 @@ internal sealed class Caller : IDisposable
             }
             catch (SwimException failure) when (others > 0 && failure.Retryable)
             {
-                // The pool goes on to the next one.
+                // The pool has already advanced to the next server.
             }
         }
     }
 
     /// <summary>
-    /// Calls until a server answers or refuses; <paramref name="wait"/> is how long the call itself asks the server to wait,
-    /// <paramref name="timeout"/> how long the call may take beside that (null: as the options say).
+    /// Makes a unary call, until a server responds or rejects it permanently. <paramref name="wait"/> is how long the request asks the
+    /// server to wait. <paramref name="timeout"/> is the time limit in addition to that, or null for the limit in the options.
     /// </summary>
-    /// <exception cref="SwimException">Refused, or no server answered in time.</exception>
+    /// <exception cref="SwimException">The call was rejected, or no server responded in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The client is disposed, before or meanwhile.</exception>
+    /// <exception cref="ObjectDisposedException">The client was disposed before or during the call.</exception>
     public async Task<T> CallAsync<T>(
         Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, TimeSpan wait, CancellationToken cancel, TimeSpan? timeout = null)
         where T : class
@@ -118,7 +123,8 @@ internal sealed class Caller : IDisposable
             {
                 var server = isTrial ? Failback.ServerAt(step, first, _pool.Count) : (first + step) % _pool.Count;
                 var limit = TimeOfOneTry(round, wait);
-                // A trial that hangs must leave time for the server that works.
+                // A failback trial of the embedded node gets at most half of the time, so that if it hangs, the working server can still
+                // respond.
                 if (isTrial && step == 0) limit = TimeSpan.FromTicks(Math.Min(limit.Ticks, (budget.Left + wait).Ticks / 2));
                 try
                 {
@@ -142,8 +148,11 @@ internal sealed class Caller : IDisposable
         }
     }
 
-    /// <summary>Calls one server about itself: the embedded node if there is one, or else the server that answered last.</summary>
-    /// <exception cref="SwimException">Refused, or not answered in time.</exception>
+    /// <summary>
+    /// Calls one server without failover, for requests about that server. It is the embedded node if there is one, or else the server that
+    /// responded last.
+    /// </summary>
+    /// <exception cref="SwimException">The call was rejected, or the server didn't respond in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<T> CallOneAsync<T>(Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, TimeSpan wait, CancellationToken cancel)
         where T : class
@@ -161,10 +170,10 @@ internal sealed class Caller : IDisposable
     }
 
     /// <summary>
-    /// Opens a stream at the server that answered last, once that has accepted it. Where it fails, then or later, the next call or stream
-    /// goes to the next server.
+    /// Opens a stream on the server that responded last, and waits until the server accepts it. If the stream fails, then or later, the
+    /// next call or stream goes to the next server.
     /// </summary>
-    /// <exception cref="SwimException">Refused, or not accepted in time.</exception>
+    /// <exception cref="SwimException">The stream was rejected, or wasn't accepted in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     private async Task<ServerStream<T>> OpenAsync<T>(Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
     {
@@ -217,11 +226,11 @@ internal sealed class Caller : IDisposable
 
     public void Dispose() => _pool.Dispose();
 
-    /// <summary>One page of <c>GetWorkflow</c>.</summary>
+    /// <summary>Gets one page of <c>GetWorkflow</c>.</summary>
     public Task<Workflow> PageAsync(GetWorkflowRequest request, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel) =>
         CallAsync((invoker, call) => WorkflowsOf(invoker).GetWorkflowAsync(request, call), wait, cancel, timeout);
 
-    /// <summary>Calls <c>SubmitWorkflow</c> within the trace of that span.</summary>
+    /// <summary>Calls <c>SubmitWorkflow</c> with the span's trace context.</summary>
     public Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, SubmissionSpan span, CancellationToken cancel)
     {
         var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, SwimClient.WaitMax.TotalMilliseconds));
@@ -233,7 +242,7 @@ internal sealed class Caller : IDisposable
     private TimeSpan TimeOfOneTry(int round, TimeSpan wait) =>
         _pool.Count == 1 ? TimeSpan.MaxValue : (_options.ServerTimeout * Math.Pow(2, Math.Min(round - 1, 10))) + wait;
 
-    // This throws what any other server would refuse as well.
+    // Returns the more informative of this failure and the round's earlier one. Throws if any other server would reject the call too.
     private SwimException MostTelling(SwimException? earlier, RpcException failure, int server, CancellationToken cancel)
     {
         var isOfThisServer = CallFailure.IsOfThisServer(failure);
@@ -286,11 +295,15 @@ internal sealed class Caller : IDisposable
     private SwimException StreamFailed(RpcException failure, int server, CancellationToken cancel)
     {
         var described = Described(failure, server, $"{_pool.AddressOf(server)}", cancel);
-        // Also where the server says only that it has too much to do: another may have less.
+        // This includes a server that is only overloaded, because another server may have less load.
         if (described.Retryable) _pool.Leave(server);
         return described;
     }
 
+    /// <summary>
+    /// Converts a failure into a <c>SwimException</c>, and records it in the server's health. Throws instead if the cause is disposal or
+    /// cancellation.
+    /// </summary>
     private SwimException Described(RpcException failure, int server, string names, CancellationToken cancel)
     {
         _pool.ThrowIfDisposed();

@@ -4,13 +4,13 @@ using System.Net.Sockets;
 namespace Swim.Client;
 
 /// <summary>
-/// Connects to a name that may stand for several addresses. Each gets its own share of the time, so that one which does not answer leaves some to the next.
-/// A part of the client and of the node.
+/// Connects to a host name that may resolve to several IP addresses. Each address gets a share of the timeout, so that an unresponsive
+/// address leaves time for the next. Both the client and the node use this class.
 /// </summary>
 internal static class EachAddress
 {
-    /// <summary>Connects within <paramref name="time"/> to a name or an address.</summary>
-    /// <exception cref="SocketException">None of them took the connection: why the last one did not.</exception>
+    /// <summary>Connects to a host name or an IP address, and divides <paramref name="time"/> among its addresses.</summary>
+    /// <exception cref="SocketException">No address accepted the connection. The exception is that of the last address.</exception>
     public static async ValueTask<Stream> ConnectAsync(DnsEndPoint target, TimeSpan time, CancellationToken cancel)
     {
         var addresses = IPAddress.TryParse(target.Host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(target.Host, cancel).ConfigureAwait(false);
@@ -18,8 +18,11 @@ internal static class EachAddress
         return await ConnectAsync(addresses, target.Port, time / addresses.Length, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Connects to the first address that takes it within <paramref name="share"/>; the last one has as long as <paramref name="cancel"/> leaves it.</summary>
-    /// <exception cref="SocketException">Why the last one did not.</exception>
+    /// <summary>
+    /// Connects to the first address that accepts within <paramref name="share"/>. The last address is limited only by
+    /// <paramref name="cancel"/>.
+    /// </summary>
+    /// <exception cref="SocketException">No address accepted the connection. The exception is that of the last address.</exception>
     public static async ValueTask<Stream> ConnectAsync(IReadOnlyList<IPAddress> addresses, int port, TimeSpan share, CancellationToken cancel)
     {
         foreach (var address in addresses.SkipLast(1))
@@ -32,7 +35,7 @@ internal static class EachAddress
             }
             catch (Exception failure) when (failure is SocketException or OperationCanceledException && !cancel.IsCancellationRequested)
             {
-                // The next one may answer.
+                // Try the next address.
             }
         }
 

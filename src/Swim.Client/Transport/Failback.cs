@@ -1,8 +1,8 @@
 namespace Swim.Client;
 
 /// <summary>
-/// Decides when a client that has failed over tries its own node again. Only one call per delay does, with exponential backoff, so a node
-/// that hangs slows few calls down. It is thread-safe.
+/// Decides when a client that has failed over tries its embedded node again. Such a try is called a trial. Only one call per delay makes a
+/// trial, and the delay grows exponentially, so a node that hangs slows down few calls. This class is thread-safe.
 /// </summary>
 internal sealed class Failback(TimeProvider clock)
 {
@@ -15,10 +15,12 @@ internal sealed class Failback(TimeProvider clock)
     private volatile int _delaySeconds;
     private long _since;
 
-    /// <summary>Returns the server for one step of a trial: the own node, then the others, starting with the current one.</summary>
+    /// <summary>
+    /// Returns the server for one step of a trial: first the embedded node, and then the others, starting with the current server.
+    /// </summary>
     public static int ServerAt(int step, int current, int count) => step == 0 ? OwnServer : 1 + ((current + step - 2) % (count - 1));
 
-    /// <summary>Returns true if this call should try the own node first.</summary>
+    /// <summary>Returns true if this call should try the embedded node first.</summary>
     public bool TryBeginTrial()
     {
         lock (_lock)

@@ -4,10 +4,14 @@ using Swim.V1;
 
 namespace Swim.Client;
 
-/// <summary>Makes older nodes refuse what they would otherwise ignore, and explains their refusals.</summary>
+/// <summary>
+/// Protects a client from nodes of an older version, which would silently ignore request fields that they don't know. It makes such nodes
+/// reject the request, mainly by using a document format name that is new too. It then turns their rejection into an error that asks for an
+/// upgrade.
+/// </summary>
 internal static class OlderNodes
 {
-    /// <summary>The same as <c>json</c>, except that older nodes do not know it.</summary>
+    /// <summary>A format name that means the same as <c>json</c>, but that nodes before version 0.5 reject.</summary>
     public const string NewJson = "json4";
 
     private const string NewYaml = "yaml4";
@@ -15,7 +19,7 @@ internal static class OlderNodes
 
     public static bool HasKeyRule(SubmitWorkflowRequest request) => request.IfKeyExists > IfKeyExists.Once;
 
-    /// <summary>Changes the format of a request that has fields which older nodes do not know.</summary>
+    /// <summary>Changes the request's format name if it uses fields that older nodes don't know, so that they reject it.</summary>
     public static void Guard(SubmitWorkflowRequest request)
     {
         if (HasKeyRule(request) || request.Headers.Count > 0 || request.After.Length > 0 || request.FailureHandler.Length > 0)
@@ -30,7 +34,10 @@ internal static class OlderNodes
         if (request.Headers.Count > 0 || request.FailureHandler.Length > 0) request.Format = NewFormatFor(request.Format);
     }
 
-    /// <summary>Returns a refusal that asks for an upgrade if a node did not know <paramref name="format"/>, and null otherwise.</summary>
+    /// <summary>
+    /// Returns an error that asks for an upgrade if a node rejected <paramref name="format"/> or a feature that it doesn't know. Otherwise,
+    /// returns null.
+    /// </summary>
     public static SwimException? ExplainFormat(SwimException refusal, string format)
     {
         if (refusal.Message.Contains("There is no variable $HEADERS.", StringComparison.Ordinal))
@@ -40,14 +47,17 @@ internal static class OlderNodes
         return format is NewJson or NewYaml ? TooOld("key rules, headers, continuations or failure handlers", refusal) : null;
     }
 
-    /// <summary>Does the same for a schedule. A node that doesn't know dialects quotes the prefix as part of the expression.</summary>
+    /// <summary>
+    /// Works like <c>ExplainFormat</c> for a schedule. A node that doesn't know cron dialects quotes the dialect's prefix as part of the
+    /// expression.
+    /// </summary>
     public static SwimException? Explain(SwimException refusal, CreateScheduleRequest request) =>
         ScheduleSyntax.Split(request.Cron).Dialect is [_, ..] dialect
         && refusal.Message.Contains($"cron '{dialect}", StringComparison.OrdinalIgnoreCase)
             ? TooOld("cron dialects", refusal, "0.6")
             : ExplainFormat(refusal, request.Format);
 
-    /// <summary>Awaits a call that older nodes do not have. <paramref name="feature"/> names it in their refusal.</summary>
+    /// <summary>Awaits a call that older nodes don't implement. <paramref name="feature"/> names it in the error message.</summary>
     public static async Task<T> AwaitAsync<T>(Task<T> call, string feature, string version = "0.5")
     {
         try
@@ -71,7 +81,7 @@ internal static class OlderNodes
         return hasFilter && !page.FilteredByTime ? throw TooOld("filters by finish time or due time", null, "0.6") : page;
     }
 
-    /// <summary>Does the same for a page of schedules.</summary>
+    /// <summary>Awaits a page of schedules, and rejects it if the node ignored the name filter.</summary>
     public static async Task<ListSchedulesResponse> AwaitFilteredAsync(ListSchedulesRequest request, Task<ListSchedulesResponse> call)
     {
         var hasFilter = request is { NameContains.Length: > 0 };
@@ -79,7 +89,7 @@ internal static class OlderNodes
         return hasFilter && !page.FilteredByName ? throw TooOld("how to search schedules by name", null, "0.6") : page;
     }
 
-    // Without a format the document may be JSON too, which YAML includes.
+    // A document without a format may also be JSON, which is a subset of YAML.
     private static string NewFormatFor(string format) => format switch
     {
         "json" => NewJson,

@@ -52,7 +52,8 @@ internal sealed class OutageLog(ServerAddress server, ILogger log, TimeProvider 
         _ => status.DebugException?.GetBaseException().Message ?? status.Detail,
     };
 
-    // Returns true if the failure gets a warning. Rejections only get the first of a window, so they can't hide an outage.
+    // Returns true if the failure should be logged as a warning. Rejections get only the first warning of a window, so that they can't use
+    // up the warnings that an outage needs.
     private bool RecordFailure(Health health)
     {
         lock (_lock)

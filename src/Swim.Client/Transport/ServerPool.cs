@@ -6,7 +6,10 @@ using Swim.Client.Security;
 
 namespace Swim.Client;
 
-/// <summary>One channel for each server, opened at first use, and which server to ask first. May be used from many threads.</summary>
+/// <summary>
+/// Holds a gRPC channel for each of a client's servers, opened at first use, and tracks which server to call first. Servers are identified
+/// by their index in the list. This class is thread-safe.
+/// </summary>
 internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credential? credential, ILoggerFactory loggers) : IDisposable
 {
     // Kestrel is reported to lose, rarely, the response that follows one which filled its HTTP/2 stream window
@@ -23,22 +26,20 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     /// <inheritdoc cref="SwimClientOptions.OnClearText"/>
     public Action<ServerAddress>? OnClearText { get; init; }
 
-    /// <summary>Calls a server in this process; gives null for any other.</summary>
+    /// <summary>Gets a function that returns the invoker for a server in this process, or null for any other server.</summary>
     public Func<ServerAddress, CancellationToken, CallInvoker?>? InProcess { get; init; }
 
-    /// <summary>How many servers there are.</summary>
     public int Count => _channels.Length;
 
-    /// <summary>The server to ask first.</summary>
+    /// <summary>Gets the index of the server to call first.</summary>
     public int Current => Volatile.Read(ref _current);
 
-    /// <summary>Where that server is.</summary>
     public ServerAddress AddressOf(int server) => servers[server];
 
-    /// <summary>All of them, as they are named to people.</summary>
+    /// <summary>Gets the addresses of all servers, for error messages.</summary>
     public string Names => string.Join(", ", servers);
 
-    /// <summary>Makes calls to that server.</summary>
+    /// <summary>Returns the invoker for a server, and opens its channel if necessary.</summary>
     /// <exception cref="ObjectDisposedException">The client is disposed.</exception>
     public CallInvoker InvokerOf(int server) => InvokerOf(server, out _);
 
@@ -54,19 +55,19 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
         }
     }
 
-    /// <summary>True if that server is a node in this process.</summary>
+    /// <summary>Returns true if the server is a node in this process.</summary>
     public bool IsInProcess(int server)
     {
         lock (_lock) return !_isDisposed && InProcess?.Invoke(servers[server], _closed.Token) is not null;
     }
 
-    /// <summary>That server answered: it is asked first from now on.</summary>
+    /// <summary>Records that a server has responded, so that it is called first from now on.</summary>
     public void Prefer(int server) => Volatile.Write(ref _current, server);
 
-    /// <summary>That server failed: the next one is asked first, unless another is already.</summary>
+    /// <summary>Moves on to the next server after a failure, unless another call has already moved on.</summary>
     public void Leave(int server) => Interlocked.CompareExchange(ref _current, (server + 1) % Count, server);
 
-    /// <summary>A call that was under way when the client was disposed failed for that reason alone.</summary>
+    /// <summary>Throws if the client is disposed, which is then the real reason why a call in progress has failed.</summary>
     public void ThrowIfDisposed()
     {
         lock (_lock) ObjectDisposedException.ThrowIf(_isDisposed, typeof(SwimClient));
@@ -80,7 +81,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
             _isDisposed = true;
         }
 
-        // Not in the lock: it ends the calls under way, and what they do then is not ours.
+        // This is outside the lock, because it ends the calls in progress, and their continuations can run arbitrary code.
         foreach (var channel in _channels) channel?.Grpc.Dispose();
         _closed.Cancel();
         _closed.Dispose();
@@ -106,9 +107,9 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
         ConnectCallback = (context, cancel) => credential is null
             ? EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel)
             : TlsDial.For(credential.Token).ConnectAsync(context.DnsEndPoint, cancel),
-        // http_proxy is for web pages; no such proxy passes HTTP/2 in clear text on.
+        // Ignore `http_proxy`, because web proxies don't forward HTTP/2 in clear text.
         UseProxy = false,
-        // A server allows a hundred calls on one connection; more of them would queue behind the long ones.
+        // A server allows 100 concurrent calls on one connection. Further calls would queue behind long-running ones.
         EnableMultipleHttp2Connections = true,
         InitialHttp2StreamWindowSize = StreamWindowBytes,
         KeepAlivePingDelay = TimeSpan.FromSeconds(10),

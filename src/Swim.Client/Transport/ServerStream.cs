@@ -2,28 +2,28 @@ using Grpc.Core;
 
 namespace Swim.Client;
 
-/// <summary>A stream of one server, read by one reader. Its failures come as <see cref="SwimException"/>.</summary>
-/// <param name="call">Under way; ended by disposing.</param>
-/// <param name="describe">What a failure is to the caller; throws where the failure is the caller's own wish.</param>
-/// <param name="clock">Measures how long the stream has stood.</param>
+/// <summary>Wraps a server-streaming gRPC call for a single reader, and converts its failures into <see cref="SwimException"/>.</summary>
+/// <param name="call">The call in progress, which ends when this object is disposed.</param>
+/// <param name="describe">Converts a failure. It throws instead if the application has cancelled the call or disposed the client.</param>
+/// <param name="clock">Measures how long the stream has been open.</param>
 internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<RpcException, SwimException> describe, TimeProvider clock)
     : IDisposable
 {
-    // A server that refuses does so sooner.
+    // A server that rejects a stream does so within this time.
     private static readonly TimeSpan Standing = TimeSpan.FromSeconds(1);
     private long _accepted;
 
-    /// <summary>True when the server accepted the stream and kept it for a while, though it may have had nothing to tell.</summary>
+    /// <summary>Gets whether the server accepted the stream and has kept it open for a while, even if it has sent no message.</summary>
     public bool HasStood => _accepted != 0 && clock.GetElapsedTime(_accepted) >= Standing;
 
     /// <summary>Called for each message. Response headers alone don't show that the server works, since a rejection has them too.</summary>
     public Action? OnMessage { get; init; }
 
-    /// <summary>The last that was read.</summary>
+    /// <summary>Gets the last message that was read.</summary>
     public T Current => call.ResponseStream.Current;
 
     /// <summary>Waits until the server accepts the stream.</summary>
-    /// <exception cref="SwimException">It refused, or did not in time.</exception>
+    /// <exception cref="SwimException">The server rejected the stream, or didn't accept it in time.</exception>
     public async Task AcceptedAsync(TimeSpan timeout, CancellationToken cancel)
     {
         try
@@ -41,8 +41,8 @@ internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<Rpc
         }
     }
 
-    /// <summary>True with the next one in <see cref="Current"/>, false at the end.</summary>
-    /// <exception cref="SwimException">Refused, or broken off.</exception>
+    /// <summary>Reads the next message into <see cref="Current"/>. Returns false at the end of the stream.</summary>
+    /// <exception cref="SwimException">The stream was rejected or interrupted.</exception>
     public async Task<bool> NextAsync(CancellationToken cancel)
     {
         try

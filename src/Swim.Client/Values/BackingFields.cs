@@ -5,19 +5,22 @@ using System.Runtime.CompilerServices;
 
 namespace Swim.Client.Values;
 
-/// <summary>Finds out how the members of a type use its fields.</summary>
+/// <summary>
+/// Inspects a type's IL to find out which fields its properties expose and its constructors assign. Swim uses this to restore read-only
+/// properties that System.Text.Json writes but doesn't read, and to warn about data that would be lost.
+/// </summary>
 internal static class BackingFields
 {
     private const BindingFlags Own = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    // These show all elements of a collection, unchanged.
+    // The methods that return all elements of a collection unchanged.
     private static readonly HashSet<string> Views =
     [
         ".ctor", "AsReadOnly", "AsEnumerable", "ToArray", "ToList", "ToHashSet", "ToImmutableArray", "ToImmutableList",
         "ToImmutableHashSet", "ToImmutableDictionary",
     ];
 
-    /// <summary>The field whose value a member shows as it is; null for a member that is computed.</summary>
+    /// <summary>Returns the field whose value a member exposes unchanged, or null if the member is computed.</summary>
     public static FieldInfo? Of(MemberInfo? member)
     {
         if (member is not PropertyInfo { GetMethod: { } getter } property) return member as FieldInfo;
@@ -30,7 +33,10 @@ internal static class BackingFields
         return steps.TrueForAll(step => OnlyPasses(step) || (isCollection && OnlyShows(step))) ? field : null;
     }
 
-    /// <summary>The fields of its object that a getter reads, also through other members. One that it fills itself is a cache.</summary>
+    /// <summary>
+    /// Returns the instance fields that a getter reads, including through other members. A field that the getter also assigns is a cache,
+    /// and is omitted.
+    /// </summary>
     public static IEnumerable<FieldInfo> ReadBy(MemberInfo? member, Type type)
     {
         if (member is not PropertyInfo { GetMethod: { } getter }) return [];
@@ -47,8 +53,8 @@ internal static class BackingFields
     }
 
     /// <summary>
-    /// True for a number or text that reading makes anew: the only constructor computes it from constants, or from the parameters that
-    /// <paramref name="reading"/> is given.
+    /// Returns true for a read-only number or string that deserialization recomputes. That is so if the only constructor computes it from
+    /// constants, or from its parameters if it is the constructor that the deserializer calls (<paramref name="reading"/>).
     /// </summary>
     public static bool IsSettled(FieldInfo field, ConstructorInfo? reading)
     {
@@ -56,12 +62,14 @@ internal static class BackingFields
         if (!field.IsInitOnly || !isScalar || ConstructorsOf(field).ToList() is not [var only]) return false;
         var isUsed = reading?.HasSameMetadataDefinitionAs(only) == true;
         if (field.DeclaringType!.IsValueType && !isUsed) return false;
-        // The first step of an assignment loads the object itself.
+        // Skip the first `ldarg` of the assignment, which loads `this`.
         return AssignmentsIn(only, field).ToList() is [var steps] && steps.SkipWhile(static step => !step.Is("ldarg")).Skip(1)
             .All(step => step.Is("ldarg") ? isUsed : !step.Is("ldloc", "ldsfld", "ldfld", "call", "newobj") || IsArithmetic(step));
     }
 
-    /// <summary>True where the constructors make the field's collection themselves, so that no other object has it.</summary>
+    /// <summary>
+    /// Returns true if every constructor that assigns the field creates a new collection, so that no other object shares it.
+    /// </summary>
     public static bool IsUnshared(FieldInfo field) =>
         ConstructorsOf(field).SelectMany(constructor => AssignmentsIn(constructor, field)).ToList() is { Count: > 0 } all
         && all.TrueForAll(static steps => steps.Exists(static step => step.Is("newobj"))
@@ -72,22 +80,23 @@ internal static class BackingFields
 
     private static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
 
-    // A build for debugging returns through a variable.
+    // Returns true for an instruction that only passes a field's value on. A debug build returns through a local variable and a branch.
     private static bool OnlyPasses(Instruction step) =>
         step.Is("nop", "ldarg.0", "ldfld", "stloc", "ldloc", "ret") || step.Code == OpCodes.Br_S || step.Code == OpCodes.Br;
 
-    // The collection may also be made at its first use.
+    // Returns true for an instruction that wraps or copies a collection, or creates it at its first use.
     private static bool OnlyShows(Instruction step) =>
         step.Member is MethodBase called ? Views.Contains(called.Name) : step.Is("box", "dup", "brtrue", "pop", "stfld");
 
     private static bool IsArithmetic(Instruction step) =>
         step.Member?.DeclaringType is { } type && (type == typeof(decimal) || type == typeof(string) || type == typeof(Math));
 
-    // A record has one more, which copies it.
+    // Omits the copy constructor that every record has.
     private static IEnumerable<ConstructorInfo> ConstructorsOf(FieldInfo field) => field.DeclaringType!.GetConstructors(Own)
         .Where(constructor => constructor.GetParameters() is not [var only] || only.ParameterType != field.DeclaringType);
 
-    // Each is the steps since the assignment before it, or since the constructor of the base.
+    // Returns the instructions of each assignment to the field: those since the previous field assignment, or since the base constructor's
+    // call.
     private static IEnumerable<List<Instruction>> AssignmentsIn(ConstructorInfo constructor, FieldInfo field)
     {
         var steps = new List<Instruction>();

@@ -5,7 +5,10 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Client.Values;
 
-/// <summary>Without it, a <see cref="BigInteger"/> is written as its sign and whether it is even, and read as zero.</summary>
+/// <summary>
+/// Serializes a <see cref="BigInteger"/> as its digits. By default, it would be written as properties such as its sign, and read back as
+/// zero. A number that is too large for a node is written as a string.
+/// </summary>
 internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
 {
     public override BigInteger Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

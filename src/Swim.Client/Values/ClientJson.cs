@@ -5,20 +5,23 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Values;
 
-/// <summary>How a client writes inputs and reads outputs.</summary>
-/// <param name="chosen">The application's options; null for the usual ones.</param>
-/// <param name="log">Is told what cannot arrive.</param>
+/// <summary>
+/// Chooses the JSON options with which a <c>SwimClient</c> writes workflow inputs and reads outputs, and caches a <c>ValueJson</c> for each
+/// set of options.
+/// </summary>
+/// <param name="chosen">The options that the application has configured, or null for the defaults.</param>
+/// <param name="log">The log for warnings about data that serialization loses.</param>
 internal sealed class ClientJson(JsonSerializerOptions? chosen, ILogger log)
 {
     private readonly ConditionalWeakTable<JsonSerializerOptions, ValueJson> _byOptions = [];
 
-    /// <summary>Null unless the application has chosen options.</summary>
+    /// <summary>Gets the options that the application has configured, or null.</summary>
     public JsonSerializerOptions? Chosen { get; } = chosen is null ? null : ValueJson.Complete(chosen);
 
-    /// <summary>The options of the handlers in the same program; null if it has none.</summary>
+    /// <summary>Gets the options of the handlers in the same application, or null if it has none.</summary>
     public JsonSerializerOptions? OfOwnHandlers { get; init; }
 
-    /// <summary>For values that go to handlers, or come from them.</summary>
+    /// <summary>Gets the serializer for values that go to handlers or come from them.</summary>
     public ValueJson ForHandlers => field ??= With(OfOwnHandlers ?? Chosen ?? Flows.FlowOptions.Default.Json);
 
     public ValueJson With(JsonSerializerOptions options) => _byOptions.GetValue(options, given =>
@@ -35,7 +38,8 @@ internal sealed class ClientJson(JsonSerializerOptions? chosen, ILogger log)
         ? With(given).Read<T>(text)
         : WithOrWithoutFields(Usual.Reading, Usual.ReadingNoFields, typeof(T), json => json.Read<T>(text));
 
-    // A public field may have the name of a property, close a cycle or be of a type without JSON. Such a value passes without its fields.
+    // Retries without public fields if the serializer rejects the type. A field may clash with a property's name, form a cycle, or have an
+    // unsupported type.
     private T WithOrWithoutFields<T>(JsonSerializerOptions all, JsonSerializerOptions noFields, Type type, Func<ValueJson, T> use)
     {
         try
@@ -51,10 +55,10 @@ internal sealed class ClientJson(JsonSerializerOptions? chosen, ILogger log)
         }
     }
 
-    // A class of its own, so that a program which passes only generated contracts never makes them.
+    // This is a separate class, so that an application that uses only source-generated metadata never creates these options.
     private static class Usual
     {
-        // The input decides the ID of a workflow with a key, so enums stay numbers, as the options of the web write them.
+        // Enums are written as numbers, as in the web defaults, because the ID of a workflow with a key depends on its serialized input.
         public static readonly JsonSerializerOptions Writing = Of(hasFields: true);
         public static readonly JsonSerializerOptions WritingNoFields = Of(hasFields: false);
         public static readonly JsonSerializerOptions Reading = Of(hasFields: true, new EnumNames());
@@ -69,7 +73,7 @@ internal sealed class ClientJson(JsonSerializerOptions? chosen, ILogger log)
         }
     }
 
-    // Handlers write enums by name. The converter of an enum itself stays the first choice.
+    // Reads enums by name too, because handlers write them that way. An enum's own converter takes precedence.
     private sealed class EnumNames : JsonConverterFactory
     {
         public override bool CanConvert(Type typeToConvert) => typeToConvert.IsEnum && !EnumReaders.HasOwnConverter(typeToConvert);

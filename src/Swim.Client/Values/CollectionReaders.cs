@@ -9,7 +9,10 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Client.Values;
 
-/// <summary>Reads the collections that System.Text.Json writes, and then reads upside down or not at all.</summary>
+/// <summary>
+/// Deserializes the read-only, frozen and stack-like collections that System.Text.Json can write, but reads in reverse order or not at all.
+/// Each is read as a list, set or dictionary, and then converted.
+/// </summary>
 internal sealed class CollectionReaders : JsonConverterFactory
 {
     private static readonly Dictionary<Type, MethodInfo> ByCollection = typeof(Makers)
@@ -26,7 +29,7 @@ internal sealed class CollectionReaders : JsonConverterFactory
         return (JsonConverter)Activator.CreateInstance(reader, make)!;
     }
 
-    // Each makes its collection of one that can be read.
+    // Each method builds one collection type from a collection that can be deserialized. The methods are found by their return types.
     [SuppressMessage("Performance", "CA1859", Justification = "The type that a method returns says what it reads.")]
     private static class Makers
     {
@@ -60,7 +63,7 @@ internal sealed class CollectionReaders : JsonConverterFactory
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
             _make(JsonSerializer.Deserialize<TRead>(ref reader, options)!);
 
-        // Converters of the application may write with the options that they are given for reading.
+        // An application's converter may serialize with the options that it was given for reading, so writing must work too.
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
             JsonSerializer.Serialize(writer, value, WithoutReaders(options));
 

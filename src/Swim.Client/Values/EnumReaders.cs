@@ -4,10 +4,10 @@ using System.Text.Json.Serialization;
 namespace Swim.Client.Values;
 
 /// <summary>
-/// Reads an enum that has a converter of its own in both spellings. The converter in the handlers' options goes before it and writes
-/// names, while a client writes what the enum's converter says.
+/// Reads an enum that has its own <c>[JsonConverter]</c> in either of two forms. A converter in the handlers' options overrides the enum's
+/// converter and writes names, whereas a client writes what the enum's converter produces.
 /// </summary>
-/// <param name="given">The application's options, whose spelling is tried first.</param>
+/// <param name="given">The application's options, whose form is tried first.</param>
 internal sealed class EnumReaders(JsonSerializerOptions given) : JsonConverterFactory
 {
     public static bool HasOwnConverter(Type type) => type.IsDefined(typeof(JsonConverterAttribute), inherit: false);

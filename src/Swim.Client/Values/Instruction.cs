@@ -5,9 +5,12 @@ using System.Runtime.CompilerServices;
 
 namespace Swim.Client.Values;
 
-/// <summary>One step of a compiled method. Reflection has no other way to tell which field a property shows.</summary>
-/// <param name="Code">What it does.</param>
-/// <param name="Member">The field or method that it names, if any.</param>
+/// <summary>
+/// Represents one IL instruction of a compiled method, and decodes method bodies. Swim reads IL for facts that reflection doesn't offer,
+/// such as which field a property exposes.
+/// </summary>
+/// <param name="Code">The operation.</param>
+/// <param name="Member">The field or method that the instruction refers to, or null.</param>
 internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
 {
     private const byte LongCodeMark = 0xFE;
@@ -15,7 +18,7 @@ internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
     private static readonly Dictionary<short, OpCode> Codes =
         typeof(OpCodes).GetFields().Select(static field => (OpCode)field.GetValue(null)!).ToDictionary(static code => code.Value);
 
-    /// <summary>The steps of a method; none where it has no body that can be read.</summary>
+    /// <summary>Decodes a method's instructions. Returns an empty list if the method has no readable body.</summary>
     public static List<Instruction> Of(MethodBase? method)
     {
         var body = RuntimeFeature.IsDynamicCodeSupported ? method?.GetMethodBody()?.GetILAsByteArray() ?? [] : [];
@@ -33,7 +36,9 @@ internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
         return steps;
     }
 
-    /// <summary>True where the name of its code begins with one of these, as <c>ldc.i4.1</c> does with <c>ldc</c>.</summary>
+    /// <summary>
+    /// Returns true if the opcode's name starts with one of the prefixes. For example, <c>ldc</c> matches <c>ldc.i4.1</c>.
+    /// </summary>
     public bool Is(params ReadOnlySpan<string> families)
     {
         foreach (var family in families)
@@ -44,17 +49,18 @@ internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
         return false;
     }
 
-    /// <summary>True where it gives that field a value.</summary>
+    /// <summary>Returns true if the instruction assigns the field.</summary>
     public bool Stores(FieldInfo field) => Code == OpCodes.Stfld && Member?.HasSameMetadataDefinitionAs(field) == true;
 
-    // Tools that measure coverage put a probe before each statement. With those, no getter would merely show its field.
+    // Removes the probe that a code coverage tool inserts before each statement. With probes, no getter would appear to just return its
+    // field.
     private static void RemoveProbe(List<Instruction> steps)
     {
         var length = steps switch
         {
             [.., _, var call] when call.IsOf("Coverlet.Core.Instrumentation") => 2,
             [.., var hits, _, _, _, var store] when hits.IsOf("Microsoft.CodeCoverage") && store.Is("stind") => 5,
-            // Under its profiler, the same tool writes to a fixed address.
+            // When it runs as a profiler, Microsoft's tool writes to a fixed address instead.
             [.., var address, _, var store] when store.Is("stind.i1") && address.Is("ldc.i8") => 3,
             _ => 0,
         };
@@ -70,7 +76,7 @@ internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
         }
         catch (Exception fault) when (fault is ArgumentException or TypeLoadException or IOException or MissingMemberException)
         {
-            // A method may name an assembly that the program does not have, on a path that it never takes.
+            // A method may refer to an assembly that the application doesn't have, on a path that never runs.
             return null;
         }
     }

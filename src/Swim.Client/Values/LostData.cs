@@ -8,12 +8,17 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>Detects values that System.Text.Json writes without an error, but also without their data.</summary>
+/// <summary>
+/// Detects values that System.Text.Json writes without an error, but also without their data, such as a type whose state is all private.
+/// <c>ValueJson</c> uses it to warn about such a value, or to reject it before it is stored as a job's argument.
+/// </summary>
 internal static class LostData
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    /// <summary>Makes the contract call <paramref name="report"/> with an explanation for each such value that it writes.</summary>
+    /// <summary>
+    /// Modifies the contract so that it calls <paramref name="report"/> with an explanation whenever it writes a value that loses data.
+    /// </summary>
     public static void Watch(JsonTypeInfo contract, JsonSerializerOptions plain, Action<string> report)
     {
         if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(contract.Type) is not null) return;
@@ -41,8 +46,8 @@ internal static class LostData
     }
 
     /// <summary>
-    /// Returns options that throw <see cref="ArgumentException"/> for a value that would arrive empty. They accept one that is only a part
-    /// of a larger object, such as an entity, because the handler may never read it.
+    /// Returns options that throw <see cref="ArgumentException"/> for a value that would be written empty. They accept such a value if it
+    /// is only a part of a larger object, such as an entity, because the handler may never read it.
     /// </summary>
     public static JsonSerializerOptions Rejecting(JsonSerializerOptions options) => new(options)
     {
@@ -71,7 +76,8 @@ internal static class LostData
         for (; type is not null; type = type.BaseType) yield return type;
     }
 
-    // Most private fields are caches. One counts as data if another serializer would write it, or if the type has nothing else.
+    // Returns the non-public fields that hold data but aren't serialized. Most private fields are caches, so a field counts as data only if
+    // another serializer would write it, if it backs a property with an internal setter, or if the type has no serialized members.
     private static List<FieldInfo> UnwrittenFields(JsonTypeInfo contract)
     {
         var members = TypeAndBases(contract.Type).SelectMany(static type => type.GetMembers(Declared))

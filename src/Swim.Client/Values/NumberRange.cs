@@ -2,13 +2,16 @@ using System.Text.Json;
 
 namespace Swim.Client.Values;
 
-/// <summary>Nodes refuse numbers at the ends of the range of a double, such as <see cref="double.MaxValue"/>. As text they pass.</summary>
+/// <summary>
+/// Works around the range of numbers that nodes accept. They reject numbers near the limits of a double, such as
+/// <see cref="double.MaxValue"/>, so those are sent as strings.
+/// </summary>
 internal static class NumberRange
 {
-    /// <summary>A node takes numbers below 10 to the power of this, with no digit finer than its negative.</summary>
+    /// <summary>A node accepts numbers below 10 to this power, with no digit beyond this many decimal places.</summary>
     public const int MagnitudeMax = 308;
 
-    /// <summary>The same JSON, with such numbers in quotes.</summary>
+    /// <summary>Returns the JSON with each out-of-range number in quotes.</summary>
     public static byte[] QuoteExtremes(byte[] json)
     {
         var text = json.AsSpan();
@@ -26,7 +29,7 @@ internal static class NumberRange
         return [.. quoted, .. text[done..]];
     }
 
-    // A double is written with one digit before its point.
+    // This relies on the serializer's scientific notation, which has one digit before the decimal point.
     private static bool IsExtreme(ReadOnlySpan<byte> number)
     {
         var (point, mark) = (number.IndexOf((byte)'.'), number.IndexOf((byte)'E'));

@@ -5,13 +5,19 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>The members of a type that System.Text.Json writes and does not read. Each is restored, computed or lost.</summary>
+/// <summary>
+/// Analyzes the members of a type that System.Text.Json writes but doesn't read, such as get-only properties. Each is either restorable
+/// through a private setter or a backing field, computed from other members, or lost. <c>ReadRules</c> restores the first kind, and warns
+/// about the last.
+/// </summary>
 internal sealed class ReadOnlyMembers
 {
     private readonly JsonTypeInfo _type;
+
+    /// <summary>The fields whose values survive a round trip, through an ordinary property or a restored one.</summary>
     private readonly List<FieldInfo> _carried;
 
-    /// <summary>Looks at a type as the application's own options write it.</summary>
+    /// <summary>Analyzes a type's contract, which must come from the application's own options.</summary>
     public ReadOnlyMembers(JsonTypeInfo type)
     {
         _type = type;
@@ -26,17 +32,17 @@ internal sealed class ReadOnlyMembers
         Lost = [.. open.Where(ShowsLostState).Select(static property => MemberOf(property)!.Name)];
     }
 
-    /// <summary>By the name in JSON: the private setter or the field that takes the value.</summary>
+    /// <summary>Gets the private setter or backing field that can receive each restorable member, by the member's JSON name.</summary>
     public Dictionary<string, MemberInfo> Places { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The names in C# of those that show a field which nothing restores.</summary>
+    /// <summary>Gets the C# names of the members that expose a field that nothing restores.</summary>
     public List<string> Lost { get; }
 
     private static MemberInfo? MemberOf(JsonPropertyInfo property) => property.AttributeProvider as MemberInfo;
 
     private static FieldInfo? FieldOf(JsonPropertyInfo property) => BackingFields.Of(MemberOf(property));
 
-    // The fields of the platform's types keep rules that only their own code knows.
+    // .NET's own types are never restored, because their fields have invariants that only their own code knows.
     private static bool IsOfPlatform(Type type) => type != typeof(Complex) && type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 
     private bool IsReadable(Type type) => UnreadableTypes.FindIn(type, _type.Options, withDerived: false) is null;
@@ -49,7 +55,8 @@ internal sealed class ReadOnlyMembers
         return !isLeftOut || _type.Options.GetTypeInfo(property.PropertyType).ElementType is not null;
     }
 
-    // False where the property is computed, or has no place that can be used.
+    // Returns true if the property will have its value after deserialization. Returns false if it is computed, or has no usable setter or
+    // field.
     private bool TryPlace(JsonPropertyInfo property)
     {
         var (member, field) = (MemberOf(property)!, FieldOf(property));

@@ -6,9 +6,12 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>Changes how types are read, so that all that was written arrives.</summary>
-/// <param name="given">The application's options, which tell what is written.</param>
-/// <param name="warn">Is told what cannot arrive, each time it is read.</param>
+/// <summary>
+/// Modifies System.Text.Json's contracts for deserialization, so that values round-trip where they otherwise wouldn't. It restores
+/// read-only members and the order of stacks, and warns about members that can't be restored.
+/// </summary>
+/// <param name="given">The application's options, which determine what is written.</param>
+/// <param name="warn">Called with a message each time that a value with an unrestorable member is read.</param>
 internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn)
 {
     private static readonly Type[] Stacks = [typeof(Stack), typeof(Stack<>), typeof(ConcurrentStack<>)];
@@ -32,7 +35,7 @@ internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn
     private static bool IsStack(Type? type) =>
         type is not null && (Stacks.Contains(type.IsGenericType ? type.GetGenericTypeDefinition() : type) || IsStack(type.BaseType));
 
-    // A stack is written from its top, and pushed in that order.
+    // A stack is written from the top down and pushed in that order, so it is deserialized in reverse.
     private static void TurnOver(object stack)
     {
         var items = ((IEnumerable)stack).Cast<object?>().ToList();
@@ -41,7 +44,8 @@ internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn
         foreach (var item in items) push.Invoke(stack, [item]);
     }
 
-    // The collection that the constructor made has its comparer, its views and its listeners. Its first elements were written too.
+    // Refills the collection that the constructor created, which keeps its comparer, views and listeners. It is cleared first, because its
+    // initial elements were serialized too.
     private static bool TryRefill<T>(object? target, object? read)
     {
         if (target is not ICollection<T> { IsReadOnly: false } collection || read is not IEnumerable<T> items) return false;
@@ -65,7 +69,7 @@ internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn
             ? SetterOf(field, property)
             : (owner, value) => ((MethodInfo)place).Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
         var mayBeNull = property.IsGetNullable;
-        // A flow passes null for what its source lacks.
+        // A typed flow passes null for a member that its source lacks. That must not overwrite a non-nullable member.
         property.Set = (owner, value) =>
         {
             if (value is not null || mayBeNull) set(owner, value);
@@ -80,7 +84,7 @@ internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn
         {
             if (value is not null && ReferenceEquals(value, field.GetValue(owner))) return;
             if (refill?.Invoke(field.GetValue(owner), value) == true) return;
-            // The property may show the elements as another kind of collection than the field has.
+            // The property may expose the elements as a different collection type than the field has.
             if (value is not null && !field.FieldType.IsInstanceOfType(value))
                 value = JsonSerializer.SerializeToElement(value, given).Deserialize(field.FieldType, property.Options);
             field.SetValue(owner, value);

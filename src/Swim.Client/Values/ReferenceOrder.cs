@@ -3,10 +3,13 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Client.Values;
 
-/// <summary>Nodes sort names, so a <c>$ref</c> may come before the object with its <c>$id</c>. Reading needs the object first.</summary>
+/// <summary>
+/// Repairs JSON that was written with reference preservation. Nodes sort the members of objects, so a <c>$ref</c> can end up before the
+/// object with its <c>$id</c>, but the deserializer needs the object first.
+/// </summary>
 internal static class ReferenceOrder
 {
-    /// <summary>The same graph, with each object at the first place that means it.</summary>
+    /// <summary>Returns the same object graph, with each object moved to the first place that refers to it.</summary>
     public static string Mend(string json, int depthMax)
     {
         if (!json.Contains("\"$ref\"", StringComparison.Ordinal)) return json;
@@ -29,7 +32,7 @@ internal static class ReferenceOrder
     private static string? TextOf(JsonObject members, string name) =>
         members[name] is JsonValue value && value.TryGetValue<string>(out var text) ? text : null;
 
-    // In the order of the text. The members of an object are looked at only after the caller has had it, and may have changed it.
+    // Enumerates the objects in document order. An object's members are read only after it was yielded, because the caller may change them.
     private static IEnumerable<JsonObject> ObjectsIn(JsonNode? root)
     {
         for (var open = new Stack<JsonNode?>([root]); open.TryPop(out var node);)

@@ -7,7 +7,7 @@ namespace Swim.Client.Values;
 /// <summary>Writes a <see cref="StringBuilder"/> as its text. By default, only its length and capacity are written.</summary>
 internal sealed class StringBuilderConverter : JsonConverter<StringBuilder>
 {
-    // Stored jobs can have the default form, and must stay readable.
+    // Jobs that are already stored can have the default form, an object, and must stay readable.
     public override StringBuilder Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         new(reader.TokenType == JsonTokenType.StartObject && reader.TrySkip() ? "" : reader.GetString());
 

@@ -2,10 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Values;
 
-/// <summary>Warns once about each stored member that nothing reads.</summary>
+/// <summary>
+/// Logs a warning, once, for each member of stored JSON that no property or parameter reads. That usually means that the member was renamed
+/// after the value was stored.
+/// </summary>
 internal sealed partial class UnreadMemberLog(ILogger log)
 {
-    // Owners come from the code, but member names come from outside and must fill neither the memory nor the log.
+    // Owners are limited by the code, but member names are external input, and must not fill the memory or the log.
     private const int WarningsPerOwnerMax = 16;
 
     private readonly Dictionary<string, HashSet<string>> _logged = [];

@@ -6,10 +6,14 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>Compares stored JSON with the type that reads it, and collects the members that would be dropped, at any depth.</summary>
+/// <summary>
+/// Compares stored JSON with the type that deserializes it, and collects the members that would be dropped, at any depth. It also rates how
+/// likely each one is to have been renamed. Workers use it for warnings, and <c>SwimReplay</c> uses it to check stored runs against new
+/// code.
+/// </summary>
 internal sealed class UnreadMembers(ValueJson json)
 {
-    // Each kind of evidence has its own limit, so that a wide object that is read in part cannot hide a rename.
+    // Each level of evidence has its own limit, so that a large object that is read only in part can't hide a rename.
     private const int CountMax = 256;
 
     private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
@@ -39,7 +43,7 @@ internal sealed class UnreadMembers(ValueJson json)
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // The value has been deserialized, so a name or type that can't be inspected must not make it unreadable.
+            // This check is only advisory, so a name or type that can't be inspected must not make a deserialized value fail.
         }
     }
 
@@ -68,6 +72,7 @@ internal sealed class UnreadMembers(ValueJson json)
             Getter = property.ShouldSerialize is null ? (property.AttributeProvider as PropertyInfo)?.GetMethod : null,
         };
 
+    /// <summary>Returns true if the first getter's IL only calls the second getter, as in <c>OldName =&gt; NewName</c>.</summary>
     private static bool Forwards(Target from, Target to) => to.Getter is not null
         && Instruction.Of(from.Getter) is [_, { Member: { } called }, _] && called.HasSameMetadataDefinitionAs(to.Getter);
 
@@ -184,7 +189,7 @@ internal sealed class UnreadMembers(ValueJson json)
 
         public bool HasConverter { get; init; }
 
-        /// <summary>The getter of a property that is always serialized, or null.</summary>
+        /// <summary>Gets the getter of a property that is always serialized, or null.</summary>
         public MethodInfo? Getter { get; init; }
     }
 }

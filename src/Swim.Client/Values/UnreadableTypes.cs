@@ -4,13 +4,16 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>Finds the types that System.Text.Json writes and cannot create again, such as interfaces.</summary>
+/// <summary>
+/// Finds the types that System.Text.Json can serialize but can't deserialize, such as interfaces and classes without a usable constructor.
+/// Swim uses it to warn about a handler's parameters at startup, and to reject arguments when a job is enqueued.
+/// </summary>
 internal static class UnreadableTypes
 {
-    // A generic type may contain ever larger forms of itself.
+    // Bounds the search, because a generic type can contain ever larger instantiations of itself.
     private const int TypesMax = 2_000;
 
-    /// <summary>Gives the first such type that a value of <paramref name="type"/> may contain, or null.</summary>
+    /// <summary>Returns the first such type that a value of <paramref name="type"/> may contain, or null.</summary>
     public static Type? FindIn(Type type, JsonSerializerOptions json, bool withDerived = true)
     {
         var seen = new HashSet<Type>();
@@ -69,7 +72,7 @@ internal static class UnreadableTypes
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // Its constructor is the application's, and may throw anything.
+            // The collection's constructor is application code, and may throw anything.
             return false;
         }
     }

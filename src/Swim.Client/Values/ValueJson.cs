@@ -8,7 +8,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Values;
 
-/// <summary>Writes values as the application's options say, and reads them so that they arrive as they left.</summary>
+/// <summary>
+/// Serializes and deserializes the application's values, such as arguments, results and signal payloads. It uses the application's JSON
+/// options, and adds rules that make more types round-trip. It warns about data that would still be lost.
+/// </summary>
 internal sealed class ValueJson
 {
     [ThreadStatic]
@@ -21,7 +24,7 @@ internal sealed class ValueJson
     private readonly JsonSerializerOptions _reading;
     private readonly ILogger _log;
 
-    /// <summary>The options must be read-only.</summary>
+    /// <summary>Creates a serializer. The options must be read-only.</summary>
     public ValueJson(JsonSerializerOptions given, ILogger log)
     {
         (Options, _log) = (given, log);
@@ -35,7 +38,7 @@ internal sealed class ValueJson
         _reading = new(given)
         {
             TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new ReadRules(given, Warn).Apply),
-            // Nodes sort names, so the mark of a derived type may stand anywhere.
+            // Nodes sort members by name, so the type discriminator may not be the first member.
             AllowOutOfOrderMetadataProperties = true,
             Converters = { new CollectionReaders() },
         };
@@ -44,10 +47,10 @@ internal sealed class ValueJson
         _reading.MakeReadOnly();
     }
 
-    /// <summary>As they were given.</summary>
+    /// <summary>Gets the options that were passed to the constructor, without Swim's additions.</summary>
     public JsonSerializerOptions Options { get; }
 
-    /// <summary>Gets a value indicating whether <see cref="Write"/> throws for <see cref="LostData"/>, in addition to warning.</summary>
+    /// <summary>Gets whether <see cref="Write"/> throws if a value would lose its data, in addition to logging a warning.</summary>
     public bool RejectsLostData { get; init; }
 
     public UnreadMemberLog Unread { get; }
@@ -56,7 +59,10 @@ internal sealed class ValueJson
 
     private JsonSerializerOptions Rejecting => field ??= LostData.Rejecting(_plain);
 
-    /// <summary>A read-only copy of the options of handlers, with what they need besides.</summary>
+    /// <summary>
+    /// Returns a read-only copy of the options, with a reflection-based resolver, Swim's converters, and relaxed rules for required
+    /// constructor parameters.
+    /// </summary>
     public static JsonSerializerOptions Complete(JsonSerializerOptions given)
     {
         var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
@@ -72,21 +78,23 @@ internal sealed class ValueJson
     {
         _hasLostData = false;
         var written = JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type));
-        // The second pass skips the members that the handler may never read.
+        // This second pass throws only if the loss matters. It skips the members that the handler may never read.
         if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, Rejecting);
         return ForNode(written, Options);
     }
 
-    /// <summary>Tells whether a value is short as JSON, and is written without code of the application that might fail.</summary>
+    /// <summary>Returns true if the value's JSON is short, and is written without any application code that might fail.</summary>
     public bool IsSmallScalar(object value, Type type) =>
         value is bool or int or long or Guid or string { Length: <= 1_024 } && value.GetType() == type
         && _writing.TryGetTypeInfo(type, out var contract) && contract.Converter.GetType().Assembly == typeof(JsonSerializer).Assembly;
 
-    /// <summary>Also writes sequences that are asynchronous. Their token is <paramref name="cancel"/>.</summary>
+    /// <summary>
+    /// Serializes a value to a stream. This also supports asynchronous sequences, which receive <paramref name="cancel"/>.
+    /// </summary>
     public Task WriteAsync(Stream target, object? value, Type type, CancellationToken cancel) =>
         JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel);
 
-    /// <summary>What was written, as a node can take it.</summary>
+    /// <summary>Converts serialized bytes into text that a node accepts.</summary>
     public string TextOf(byte[] written) => TextOf(written, Options);
 
     /// <inheritdoc cref="TextOf(byte[])"/>
@@ -100,7 +108,7 @@ internal sealed class ValueJson
     public object? Read(JsonElement json, Type type) =>
         KeepsReferences ? Read(json.GetRawText(), type) : json.Deserialize(_reading.GetTypeInfo(type));
 
-    /// <summary>Describes the members or elements that reading a value of this type fills.</summary>
+    /// <summary>Returns the contract that describes which members or elements deserialization fills for a type.</summary>
     public JsonTypeInfo ReadingContractOf(Type type)
     {
         var contract = (CollectionReaders.Has(type) ? _plain : _reading).GetTypeInfo(type);
@@ -109,7 +117,10 @@ internal sealed class ValueJson
             : contract;
     }
 
-    /// <summary>Says why what was written cannot be read back, or gives null. Only a value of a doubtful type is tried.</summary>
+    /// <summary>
+    /// Returns the reason why the JSON can't be deserialized again, or null. Deserialization is tried only if the type may contain an
+    /// unreadable type.
+    /// </summary>
     public string? WhyUnreadable(byte[] json, Type type)
     {
         var part = _unreadable.GetOrAdd(type, static (type, options) => UnreadableTypes.FindIn(type, options), Options);
@@ -120,18 +131,18 @@ internal sealed class ValueJson
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // What the application's own code throws here, it may not throw in an attempt.
+            // Only the serializer's exceptions count. Application code that throws here may still succeed in an attempt.
             return fault.TargetSite?.Module == typeof(JsonSerializer).Module ? UnreadableTypes.Advice(part!) : null;
         }
     }
 
-    /// <summary>Logs what does not arrive, unless that was done before.</summary>
+    /// <summary>Logs a warning about lost data, unless the same warning was already logged.</summary>
     public void Warn(string loss)
     {
         if (!_told.ContainsKey(loss) && _told.TryAdd(loss, true)) ClientLog.ValueChanged(_log, loss);
     }
 
-    /// <summary>Logs what is doubtful in a flow, unless that was done before.</summary>
+    /// <summary>Logs a warning about a probable mistake in a flow, unless the same warning was already logged.</summary>
     public void WarnOfFlow(string doubt)
     {
         if (!_told.ContainsKey(doubt) && _told.TryAdd(doubt, true)) ClientLog.DoubtfulFlow(_log, doubt);
@@ -143,7 +154,8 @@ internal sealed class ValueJson
         _hasLostData = true;
     }
 
-    // A converter can write raw bytes that aren't UTF-8. Decoding replaces them.
+    // Makes the JSON acceptable to a node. A converter can write raw bytes that aren't UTF-8, which decoding replaces. Numbers that are out
+    // of range are quoted if the options can read them back.
     private static byte[] ForNode(byte[] written, JsonSerializerOptions json)
     {
         if (!Utf8.IsValid(written)) written = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(written));
@@ -171,7 +183,7 @@ internal sealed class ValueJson
         }
     }
 
-    // What the options do not write must not be required, or a count of 0 could never arrive.
+    // A member that the options may omit must not be required. Otherwise, a value such as a count of 0 could never be deserialized.
     private static bool MayBeLeftOut(JsonPropertyInfo property)
     {
         var marks = property.AttributeProvider?.GetCustomAttributes(inherit: false) ?? [];

@@ -6,8 +6,11 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>Watches what is written, and changes no byte of it.</summary>
-/// <param name="warn">Is told what is left out.</param>
+/// <summary>
+/// Adds callbacks to System.Text.Json's contracts that observe serialization without changing its output. They warn about data that is
+/// omitted, and they feed <c>SerializationTracker</c> and <c>WrittenObjectCollector</c>.
+/// </summary>
+/// <param name="warn">Called with a message about data that is omitted.</param>
 internal sealed class WriteRules(Action<string> warn)
 {
     private readonly ConcurrentDictionary<(Type Slot, Type Value), bool> _seen = new();

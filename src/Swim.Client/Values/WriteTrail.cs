@@ -3,22 +3,25 @@ using System.Text.Json;
 namespace Swim.Client.Values;
 
 /// <summary>
-/// Where the writing of a value stands. The body of an iterator or a query runs only then, so this tells its exceptions from those of a
-/// value that cannot be written.
+/// Tracks whether the serializer is currently inside a lazy sequence in a handler's result. An iterator or a query runs only during
+/// serialization, so this tells the handler's own exceptions apart from a result that can't be serialized.
 /// </summary>
 internal sealed class WriteTrail
 {
     private static readonly AsyncLocal<WriteTrail?> Current = new();
 
+    /// <summary>
+    /// One entry for each object or collection that is being written, with the innermost on top. It is true for a lazy sequence.
+    /// </summary>
     private readonly Stack<bool> _isLazy = new();
 
-    /// <summary>Follows what the calling asynchronous method writes from now on.</summary>
+    /// <summary>Starts to track everything that the calling asynchronous method serializes.</summary>
     public static WriteTrail Begin() => Current.Value = new WriteTrail();
 
     public static void Enter(bool isLazy)
     {
         if (Current.Value is not { } trail) return;
-        // An iterator may start work that inherits the trail, and writes checkpoints.
+        // The lock is needed because an iterator may start work that inherits this tracker and serializes checkpoints.
         lock (trail._isLazy) trail._isLazy.Push(isLazy);
     }
 
@@ -28,7 +31,10 @@ internal sealed class WriteTrail
         lock (trail._isLazy) trail._isLazy.TryPop(out _);
     }
 
-    /// <summary>What a sequence threw while it made its next element; null where the writing failed for another reason.</summary>
+    /// <summary>
+    /// Returns the exception that a lazy sequence threw while it produced its next element, or null if serialization failed for another
+    /// reason.
+    /// </summary>
     public Exception? OfSequence(Exception fault)
     {
         lock (_isLazy)
@@ -36,10 +42,10 @@ internal sealed class WriteTrail
             if (!_isLazy.TryPeek(out var isLazy) || !isLazy) return null;
         }
 
-        // The serializer wraps this one kind, to add the path.
+        // The serializer wraps `NotSupportedException`, to add the JSON path.
         if (fault is NotSupportedException { InnerException: NotSupportedException inner }) fault = inner;
         var isOfSerializer = fault.TargetSite?.Module == typeof(JsonSerializer).Module;
-        // One with a line comes from reading, which only the sequence itself can have done.
+        // A `JsonException` with a line number comes from deserialization, which only the sequence's own code can have done.
         return !isOfSerializer || fault is JsonException { LineNumber: not null } ? fault : null;
     }
 }

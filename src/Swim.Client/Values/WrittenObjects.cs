@@ -2,7 +2,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>Collects the objects that this thread writes as JSON until it is disposed. The outbox looks for entities among them.</summary>
+/// <summary>
+/// Collects the objects that this thread serializes, until it is disposed. The EF Core outbox uses it to find entities among a job's
+/// arguments.
+/// </summary>
 internal sealed class WrittenObjects : IDisposable
 {
     [ThreadStatic]

@@ -5,18 +5,21 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client;
 
-/// <summary>Follows workflows to their end while servers come and go.</summary>
+/// <summary>
+/// Implements the client's methods that wait for a workflow or stream its changes. It reconnects after failures, until the cluster has been
+/// unavailable for <c>SwimClientOptions.FollowPatience</c>.
+/// </summary>
 internal sealed class Follower(Caller caller, SwimClientOptions options)
 {
-    // Short enough that a node which stops answering is left soon, long enough that following costs next to nothing.
+    // The duration of one long poll. It is short enough to fail over soon from a node that hangs, and long enough to make waiting cheap.
     private static readonly TimeSpan PollWait = TimeSpan.FromSeconds(5);
 
-    // A node may answer a wait early, for instance when too many wait; asking again at once would keep both busy.
+    // A node may answer a long poll early, for example when it has too many waiters. Polling again immediately would keep both sides busy.
     private static readonly TimeSpan PauseAfterEarlyAnswer = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// A submission that also waits for the end. Where its node has failed meanwhile the workflow may be stored, so it is sent again under
-    /// the same key for as long as a stored one would be followed.
+    /// Sends a submission that also waits for the result. If the node fails during that call, the workflow may be stored. The submission is
+    /// then repeated with the same key, for as long as a wait for a stored workflow would continue.
     /// </summary>
     public async Task<SubmitWorkflowResponse> SubmitAsync(Func<Task<SubmitWorkflowResponse>> send, CancellationToken cancel)
     {
@@ -37,7 +40,7 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
         }
     }
 
-    /// <summary>The workflow once it has ended.</summary>
+    /// <summary>Polls until the workflow has finished, and returns it.</summary>
     public async Task<Workflow> WaitAsync(string workflowId, string @namespace, CancellationToken cancel)
     {
         var patience = new Patience(options);
@@ -59,7 +62,7 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
         }
     }
 
-    /// <summary>The workflow as it is, then after each change, until it has ended.</summary>
+    /// <summary>Streams the workflow's current state, and then its state after each change, until it has finished.</summary>
     public async IAsyncEnumerable<Workflow> WatchAsync(string workflowId, string @namespace, [EnumeratorCancellation] CancellationToken cancel)
     {
         var follow = new WorkflowFollow(workflowId, @namespace);
@@ -71,7 +74,7 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
         }
     }
 
-    // Null, after a pause, when the stream could not be opened and that may pass.
+    // Returns null, after a retry delay, if the stream couldn't be opened because of a transient failure.
     private async Task<ServerStream<WatchWorkflowResponse>?> OpenAsync(WorkflowFollow follow, Patience patience, CancellationToken cancel)
     {
         var began = options.Clock.GetTimestamp();
@@ -87,7 +90,7 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
         }
     }
 
-    // Null when the stream is over: the workflow has ended, or else, after a pause, it is to be opened anew.
+    // Returns null if the stream is over. Either the workflow has finished, or a retry delay has passed and the stream must be reopened.
     private async Task<Workflow?> NextAsync(ServerStream<WatchWorkflowResponse> stream, WorkflowFollow follow, Patience patience, CancellationToken cancel)
     {
         try

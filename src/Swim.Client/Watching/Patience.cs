@@ -1,8 +1,9 @@
 namespace Swim.Client;
 
 /// <summary>
-/// How long a follower puts up with servers that do not answer. It begins to count with the first failure after an answer, however long
-/// that answer was ago: a workflow in which nothing happens for an hour uses up no patience.
+/// Decides how long a long-running operation, such as waiting for a workflow, keeps retrying while no server responds. The limit is
+/// <c>SwimClientOptions.FollowPatience</c>. It counts from the first failure after a response, so a workflow that is merely quiet for an
+/// hour uses none of it.
 /// </summary>
 internal sealed class Patience(SwimClientOptions options)
 {
@@ -10,7 +11,7 @@ internal sealed class Patience(SwimClientOptions options)
     private long _failingSince;
     private int _failures;
 
-    /// <summary>How long the next call may take: what is left, but time enough for one server.</summary>
+    /// <summary>Gets the timeout for the next call: the remaining time, but at least enough for one server to respond.</summary>
     public TimeSpan CallTimeout
     {
         get
@@ -22,20 +23,21 @@ internal sealed class Patience(SwimClientOptions options)
 
     private TimeSpan Left => _failures == 0 ? options.FollowPatience : options.FollowPatience - options.Clock.GetElapsedTime(_failingSince);
 
-    /// <summary>A server answered.</summary>
+    /// <summary>Records that a server has responded, which resets the budget.</summary>
     public void Answered() => _failures = 0;
 
-    /// <summary>Counts a failure of what began at <paramref name="began"/>; true when it is worth trying again.</summary>
+    /// <summary>Counts a failure of the call that started at <paramref name="began"/>. Returns true if the caller should retry.</summary>
     public bool Endures(SwimException failure, long began)
     {
         if (!failure.Retryable) return false;
         if (_failures++ > 0) return Left > TimeSpan.Zero;
         _failingSince = began;
-        // This process may have stood still since then, at a breakpoint for instance.
+        // The first failure is retried however long its call took, because this process may have been suspended, for example at a
+        // breakpoint.
         return options.FollowPatience > TimeSpan.Zero;
     }
 
-    /// <summary>Pauses as the failures in a row ask for.</summary>
+    /// <summary>Waits for the backoff delay, but no longer than the remaining time.</summary>
     public Task PauseAsync(SwimException failure, CancellationToken cancel)
     {
         var pause = _backoff.After(_failures, failure.RetryAfter);

@@ -2,10 +2,12 @@ using Google.Protobuf.Collections;
 
 namespace Swim.Client;
 
-/// <summary>Puts together the tasks of a workflow that came in several messages.</summary>
+/// <summary>Reassembles a workflow's list of tasks, which a node splits across several pages or stream messages if it is large.</summary>
 internal static class TaskParts
 {
-    /// <summary>Adds the tasks that follow. One that was cut comes again, with the rest of its dependencies.</summary>
+    /// <summary>
+    /// Appends the next part. A task that was split between two parts appears in both, and the second has the rest of its dependencies.
+    /// </summary>
     public static void Add(RepeatedField<V1.Task> known, RepeatedField<V1.Task> more)
     {
         var isCut = known.Count > 0 && more.Count > 0 && known[^1].Id == more[0].Id;

@@ -4,23 +4,27 @@ using Swim.V1;
 
 namespace Swim.Client;
 
-/// <summary>What a follower of a workflow knows of it: the last snapshot with all deltas since, and the token to go on with.</summary>
+/// <summary>
+/// Holds the state of one <c>WatchWorkflow</c> stream across reconnects: the last snapshot with all later deltas applied, and the token
+/// from which to resume.
+/// </summary>
 internal sealed class WorkflowFollow(string workflowId, string @namespace)
 {
     private Workflow? _workflow;
     private ByteString _token = ByteString.Empty;
+
+    /// <summary>The parts received so far of an update that is split across several messages, or null.</summary>
     private WatchWorkflowResponse? _begun;
 
-    /// <summary>The workflow followed.</summary>
     public string WorkflowId => workflowId;
 
-    /// <summary>True once the end is known.</summary>
+    /// <summary>Gets whether the workflow is known to have finished.</summary>
     public bool HasEnded => _workflow?.State.HasEnded() == true;
 
-    /// <summary>Asks for what comes after all that is known.</summary>
+    /// <summary>Creates the request that resumes the stream after the last applied update.</summary>
     public WatchWorkflowRequest Request() => new() { WorkflowId = WorkflowId, Namespace = @namespace, ResumeToken = _token, InParts = true };
 
-    /// <summary>The event that <paramref name="part"/> completes; null while more of it is to come.</summary>
+    /// <summary>Returns the complete update if <paramref name="part"/> is its last message, or null if more messages follow.</summary>
     public WatchWorkflowResponse? Join(WatchWorkflowResponse part)
     {
         if (_begun is not null)
@@ -34,10 +38,13 @@ internal sealed class WorkflowFollow(string workflowId, string @namespace)
         return part.More ? null : part;
     }
 
-    /// <summary>What has come of an event is worth nothing once its stream broke off.</summary>
+    /// <summary>Discards a partial update, which is useless once its stream has been interrupted.</summary>
     public void Begin() => _begun = null;
 
-    /// <summary>The workflow with that event taken in, a copy of its own; null where the event says nothing, or needs one that never came.</summary>
+    /// <summary>
+    /// Applies an update, and returns a copy of the workflow. Returns null if the update is empty, or is a delta without an earlier
+    /// snapshot.
+    /// </summary>
     public Workflow? Take(WatchWorkflowResponse news)
     {
         if (news.Snapshot is { } snapshot) _workflow = snapshot;

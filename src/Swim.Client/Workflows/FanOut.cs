@@ -3,10 +3,17 @@ using Swim.Client.Workflows.Replay;
 
 namespace Swim.Client.Workflows;
 
-/// <summary>Works through items in a few lanes. It runs on the scheduler of the workflow method, and so needs no locks.</summary>
+/// <summary>
+/// Implements <c>WorkflowContext.ForEachAsync</c>. It starts a limited number of asynchronous loops, called lanes, that each take the next
+/// item from a shared queue. It runs on the workflow method's single-threaded scheduler, so it needs no locks.
+/// </summary>
 internal sealed class FanOut<T>(IEnumerable<T> items, Func<T, Task> body)
 {
     private readonly Queue<T> _waiting = new(items);
+
+    /// <summary>
+    /// Completes when an item throws an exception that is neither a step failure nor a cancellation, and that therefore blocks the run.
+    /// </summary>
     private readonly TaskCompletionSource _hasBug = new();
     private Exception? _fault;
 
@@ -29,7 +36,8 @@ internal sealed class FanOut<T>(IEnumerable<T> items, Func<T, Task> body)
         }
         catch (Exception bug)
         {
-            // Awaiting the other lanes would store decisions without this lane's next steps, which corrected code could not replay.
+            // Rethrow immediately. Waiting for the other lanes would store decisions without this lane's next steps, and corrected code
+            // couldn't replay those.
             _fault = bug;
             _hasBug.TrySetResult();
         }

@@ -115,7 +115,8 @@ public sealed class SwimEntity
 
     private async Task<string> FindRunAsync(CancellationToken cancel) => (await StartAsync(cancel).ConfigureAwait(false)).Id;
 
-    // Keys are shared in a namespace. A chain can continue as another method, so the name of its first run counts too.
+    // Throws if the key belongs to another kind of work, because keys are shared in a namespace. A chain can continue as another method, so
+    // the name of its first run counts too.
     private async Task CheckHolderAsync(string id, SwimTaskAttribute method, CancellationToken cancel)
     {
         var request = new V1.GetWorkflowRequest { Namespace = _options.Namespace, WorkflowId = id, PageSize = 1 };

@@ -32,7 +32,7 @@ public sealed class SwimWorkflowAttribute(string name) : Attribute
 {
     internal const string Prefix = "workflows:";
 
-    // One attempt may have to read and replay the longest journal.
+    // The timeout of one attempt of the method. It is long, because an attempt may have to read and replay the largest possible journal.
     private const string DecisionTimeout = "10m";
 
     /// <summary>Gets the workflow's name, without the <c>workflows:</c> prefix.</summary>

@@ -172,13 +172,18 @@ public sealed partial class WorkflowContext
         return _run.Steps.Wait(@event, deadline, isPoll: timeout == TimeSpan.Zero, new(file, line), cancel);
     }
 
+    /// <summary>
+    /// Converts a duration into a deadline, measured from <c>Now</c>. Returns null if the deadline is too far ahead to represent.
+    /// </summary>
     private DateTimeOffset? After(TimeSpan time, SourceLine at)
     {
-        // A remaining time is another at the next attempt, so only a constant keeps the run blocked.
+        // A value of -1 ms is either `Timeout.InfiniteTimeSpan` or a computed remaining time, so it blocks the run. A computed time differs
+        // at the next attempt, so only the constant keeps the run blocked.
         if (time == Timeout.InfiniteTimeSpan && !_run.Steps.Draft.IsReplay) _run.Scheduler.Block(Blockage.AmbiguousTime(at));
         if (time > DateTimeOffset.MaxValue - Now) return null;
 
-        // A negative duration is what remains of a deadline that has passed, and later signals must not get ahead of that deadline.
+        // A negative duration is kept, because it stands for a deadline that has passed, and signals from after that deadline must not
+        // count.
         return time < DateTimeOffset.UnixEpoch - Now ? DateTimeOffset.UnixEpoch : Now + time;
     }
 }

@@ -4,15 +4,16 @@ using System.Text.Json.Nodes;
 namespace Swim.Client.Flows.Compiling;
 
 /// <summary>
-/// The event of a wait. One event meets every wait of its name, so waits that must not end together need different names.
+/// Describes the signal that a wait in a typed flow is for, and writes the wait's task. One signal completes every wait with its name, so
+/// waits that must not finish together need different names.
 /// </summary>
-/// <param name="Name">Without the subject.</param>
-/// <param name="Subject">What tells it from others of that name; null for nothing.</param>
-/// <param name="Timeout">How long the wait may take.</param>
-/// <param name="IsApproval">Whether a person is to send it; null where its name tells.</param>
+/// <param name="Name">The signal's name, without the subject.</param>
+/// <param name="Subject">The value that is appended to the name, as in <c>approval/7</c>, or null if there is none.</param>
+/// <param name="Timeout">The time limit of the wait, or null for no limit.</param>
+/// <param name="IsApproval">Whether the dashboard lists the wait as needing approval, or null to decide by the name.</param>
 internal sealed record AwaitedEvent(string Name, Wire? Subject, TimeSpan? Timeout, bool? IsApproval)
 {
-    /// <summary>True where it has the same name each time that its flow runs.</summary>
+    /// <summary>Gets whether the signal has the same full name every time that the flow runs.</summary>
     public bool IsConstant => Subject is not Wire.Computed;
 
     private string Text => Subjects.Join(Name, Subject);
@@ -23,13 +24,13 @@ internal sealed record AwaitedEvent(string Name, Wire? Subject, TimeSpan? Timeou
             .With("approval", IsApproval),
     };
 
-    /// <summary>The warning for a step behind this wait that may return the same flow again.</summary>
+    /// <summary>Returns the warning for a later step that may return the same flow again, and so repeat this wait.</summary>
     public string WarningFor(string step) =>
         $"If '{step}' returns a flow that waits for '{Name}' again, one signal is handled in every round, since events are kept. "
         + "Give each round an event of its own: add 'by: x => x.Round' to the wait, and send the event with For(round). "
         + "Or write the loop as a document with 'until', which takes each signal once.";
 
-    /// <exception cref="InvalidOperationException">One event would meet this wait and another.</exception>
+    /// <exception cref="InvalidOperationException">The same signal would complete both this wait and another wait.</exception>
     public ImmutableHashSet<string> AddTo(ImmutableHashSet<string> before, bool isInLoop)
     {
         if (isInLoop && IsConstant)

@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Swim.Client.Flows.Compiling;
 
 /// <summary>
-/// A choice as tasks: a gate before each branch, and a join after both. There is no child, so choices nest to any depth and a failure
-/// keeps its own code.
+/// Compiles a typed flow's <c>If</c> or <c>Choose</c> into tasks: a conditional gate task before each branch, and a join task after both.
+/// No child workflow is used, so choices can be nested to any depth, and a failure keeps its own error code.
 /// </summary>
 internal static class Branches
 {
@@ -17,6 +17,7 @@ internal static class Branches
         Port Part(string member) => input.Part<Either<TLeft, TRight>>(member, json);
     }
 
+    /// <summary>Compiles both branches or, if the condition is a constant, only the branch that it selects.</summary>
     public static Port Of(Wire condition, (Term Flow, Port Input) yes, (Term Flow, Port Input) no, JsonSerializerOptions json)
     {
         if (condition is Wire.Computed test)
@@ -31,7 +32,7 @@ internal static class Branches
         return branch.Flow.Apply(new Port(branch.Input.Value, [gate]), json).AsTask();
     }
 
-    // With 'none_failed' it would also run where the whole choice lies in a branch that is not taken.
+    // The join runs if any branch has succeeded. With `none_failed`, it would also run when the whole choice is inside a skipped branch.
     private static Port Join(PlannedTask yes, PlannedTask no)
     {
         var value = new Wire.Computed(() => $"$STATE[{yes.Id}] == 'SUCCEEDED' ? $OUTPUT[{yes.Id}] : $OUTPUT[{no.Id}]");

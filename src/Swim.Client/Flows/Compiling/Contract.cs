@@ -8,27 +8,35 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>Takes values of a type apart and puts them together, under the names that its properties have in JSON.</summary>
+/// <summary>
+/// Maps the C# members of a type to their names in JSON, for the typed flow compiler. It selects members from a symbolic <c>FlowValue</c>
+/// of that type, and builds such a value from its members.
+/// </summary>
 internal sealed class Contract(Type type, JsonSerializerOptions json)
 {
     private readonly JsonTypeInfo _info = json.GetTypeInfo(type);
 
-    /// <summary>True if all values of the type are objects with the same members.</summary>
+    /// <summary>Gets whether every value of the type is serialized as an object with the same members.</summary>
     public bool HasFixedProperties =>
         _info is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } && !Written.Any(static one => one.IsExtensionData);
 
     private IEnumerable<JsonPropertyInfo> Written => _info.Properties.Where(static property => property.Get is not null);
 
+    /// <summary>Gets the properties that survive a round trip, because they are both serialized and deserialized.</summary>
     private IEnumerable<JsonPropertyInfo> Carried => Written.Where(one => one.Set is not null || one.AssociatedParameter is not null
         || (one.ObjectCreationHandling ?? _info.PreferredPropertyObjectCreationHandling ?? json.PreferredObjectCreationHandling)
             == JsonObjectCreationHandling.Populate);
 
+    /// <summary>Returns the JSON of a value type's default value, or null for other types.</summary>
     public static JsonNode? DefaultOf(Type type, JsonSerializerOptions json) => type.IsValueType && type != typeof(JsonElement)
         ? JsonSerializer.SerializeToNode(Activator.CreateInstance(type), json.GetTypeInfo(type))
         : null;
 
     public Wire Pick(Wire whole, string member) => Pick(whole, Find(member));
 
+    /// <summary>
+    /// Builds an object from its members. Throws if a round-tripped property is missing, because nodes run no C# initializers.
+    /// </summary>
     public Wire Build(params (string Member, Wire Value)[] parts)
     {
         var members = new Dictionary<string, Wire>(StringComparer.Ordinal);
@@ -38,7 +46,7 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
             : new Wire.Members(members);
     }
 
-    /// <summary>A document names each argument of a task.</summary>
+    /// <summary>Splits a value into one task argument for each property, because a document must name each argument of a task.</summary>
     public Wire AsArguments(Wire input, string tool)
     {
         if (input is Wire.Members) return input;
@@ -51,7 +59,9 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
         return new Wire.Members(arguments);
     }
 
-    /// <summary>The same for a value that may be null. One more argument says whether it is.</summary>
+    /// <summary>
+    /// Works like <c>AsArguments</c> for a value that may be null. An additional argument says whether the value is null.
+    /// </summary>
     public Wire AsNullableArguments(Wire.Computed whole, string tool)
     {
         var arguments = ((Wire.Members)AsArguments(whole, tool)).ByName.ToDictionary(
@@ -61,7 +71,7 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
         return new Wire.Members(arguments);
     }
 
-    // A parameter of a constructor may differ from its property in case.
+    // The member may be named by a constructor parameter, whose case can differ from that of its property.
     private JsonPropertyInfo Find(string member) => Find(member, StringComparison.Ordinal)
         ?? Find(member, StringComparison.OrdinalIgnoreCase)
         ?? throw new InvalidOperationException($"{type.Name}.{member} is no property in JSON, so a flow cannot use it. A step can.");
@@ -77,7 +87,8 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
         _ => throw new InvalidOperationException($"The {type.Name} that the flow builds has no '{property.Name}': compute it in a step."),
     };
 
-    // A record that a lambda builds has no member without a setter, and may come here through a task.
+    // Selects a read-only member, with a fallback to its default value. A record that a lambda builds lacks such members, and may reach
+    // this point through a task.
     private Wire PickIfThere(Wire whole, JsonPropertyInfo property) => whole is Wire.Computed source && HasDefault(property.PropertyType)
         ? new Wire.Computed(() => WithDefault($"{source.Text()}[{Spelling.Quote(property.Name)}]", property))
         : Pick(whole, property);
@@ -91,7 +102,7 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // The default of a struct may be unusable, as that of an ImmutableArray is.
+            // A struct's default value may not be serializable, as with `ImmutableArray`.
             return false;
         }
     }

@@ -3,7 +3,10 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>Gives the constants in a flow's lambdas the same converters and checks as its input.</summary>
+/// <summary>
+/// Serializes the constants in a typed flow's lambdas with the same converters and checks as the flow's input. The serializer is passed in
+/// a thread-static field, because the compiler's delegates receive only JSON options.
+/// </summary>
 internal static class FlowConstants
 {
     [ThreadStatic]

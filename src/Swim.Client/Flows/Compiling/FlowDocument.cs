@@ -4,9 +4,12 @@ using System.Text.Json.Nodes;
 namespace Swim.Client.Flows.Compiling;
 
 /// <summary>
-/// Writes the document of a flow. Order and IDs of the tasks come from a walk back from the output, so they depend on the graph alone.
-/// Idempotency keys rest on this text: a change to it makes a repeated submission another workflow.
+/// Compiles a typed flow into a JSON workflow document. The order and the IDs of the tasks come from walking the task graph back from the
+/// output, so they depend only on the graph.
 /// </summary>
+/// <remarks>
+/// A workflow's ID depends on this text. Any change to it would make a repeated submission with an idempotency key a different workflow.
+/// </remarks>
 internal sealed class FlowDocument(FlowOptions options)
 {
     private readonly Dictionary<string, int> _uses = new(StringComparer.Ordinal);
@@ -14,7 +17,7 @@ internal sealed class FlowDocument(FlowOptions options)
 
     public FlowOptions Options => options;
 
-    /// <summary>True while the body of a loop is written.</summary>
+    /// <summary>Gets whether the body of a loop is being written.</summary>
     public bool IsInLoop { get; private set; }
 
     public static string Write(Term flow, IReadOnlyList<Term> cleanUps, FlowOptions options)
@@ -36,7 +39,10 @@ internal sealed class FlowDocument(FlowOptions options)
         return new PlannedTask("map", list.After, document => document.WriteLoop(list, end, loop)).Output;
     }
 
-    /// <summary>A loop whose output is its <see cref="FlowCounts"/>. <paramref name="tolerance"/> is a number, a share or null.</summary>
+    /// <summary>
+    /// Adds a loop whose output is its <see cref="FlowCounts"/>. <paramref name="tolerance"/> is the number or percentage of elements that
+    /// may fail, or null.
+    /// </summary>
     public static Port CountingLoop(Port list, LoopBody loop, JsonNode? tolerance, JsonSerializerOptions json)
     {
         var end = new Port(Wire.Of(true), loop.Each.Apply(Variable("$ITEM"), json).After);
@@ -49,13 +55,15 @@ internal sealed class FlowDocument(FlowOptions options)
             .With("aggregate", counts.Write())).Output;
     }
 
-    /// <summary>A step is written. A loop around one with an undo must say what rolls back.</summary>
+    /// <summary>
+    /// Counts the compensations that are written, because a loop that contains one must specify its <c>rollback</c> mode.
+    /// </summary>
     public void NoteUndo(bool hasUndo) => _undos += hasUndo ? 1 : 0;
 
-    /// <summary>Adds the tasks that <paramref name="end"/> waits for, and its value as the output.</summary>
+    /// <summary>Writes the tasks that <paramref name="end"/> depends on as <c>tasks</c>, and its value as <c>output</c>.</summary>
     public JsonObject AddBody(JsonObject fields, Port end)
     {
-        // A document needs a task.
+        // A document needs at least one task.
         if (end.After.Count == 0) end = end.AsTask().Output;
         fields["tasks"] = WriteAll(end.After);
         fields["output"] = end.Value.Write();
@@ -64,7 +72,7 @@ internal sealed class FlowDocument(FlowOptions options)
 
     private static Port Variable(string name) => new(new Wire.Computed(() => name, IsVariable: true), []);
 
-    // Each task comes after those that it waits for.
+    // Sorts the tasks topologically with a depth-first search, so that each task comes after its dependencies.
     private static IEnumerable<PlannedTask> InOrder(IEnumerable<PlannedTask> last)
     {
         var seen = new HashSet<PlannedTask>();
@@ -98,5 +106,7 @@ internal sealed class FlowDocument(FlowOptions options)
     }
 }
 
-/// <summary>What a loop runs for each element, and how.</summary>
+/// <summary>
+/// Holds the flow that a loop runs for each element, and the loop's options. <c>IsOfSagas</c> rolls back each element separately.
+/// </summary>
 internal sealed record LoopBody(Term Each, int? MaxConcurrency, bool IsOfSagas = false);

@@ -4,17 +4,23 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>A value between two flows, and the tasks that must succeed before it is passed on, even if it uses nothing of them.</summary>
+/// <summary>
+/// Represents the connection between two parts of a typed flow during compilation. It holds the symbolic value that is passed on, and the
+/// tasks that must succeed first, even if the value uses none of their outputs.
+/// </summary>
 internal sealed class Port(Wire value, IReadOnlyList<PlannedTask> after)
 {
     public Wire Value => value;
 
-    /// <summary>In the order of the value's halves, not in that of their making.</summary>
+    /// <summary>
+    /// Gets the tasks that must succeed first. For a pair, they follow the order of its halves, not the order in which they were created.
+    /// </summary>
     public IReadOnlyList<PlannedTask> After => after;
 
-    /// <summary>Which case it is, where that is known before the run.</summary>
+    /// <summary>Gets the side and the content of an <c>Either</c> value if they are known at compile time, or null.</summary>
     public (bool IsLeft, Port Content)? Case { get; private init; }
 
+    /// <summary>Gets the two ports from which a pair was made, or null. They let each half wait only for its own tasks.</summary>
     private (Port, Port)? Halves { get; init; }
 
     public static Port Pair<TFirst, TSecond>(Port first, Port second, JsonSerializerOptions json)
@@ -37,12 +43,17 @@ internal sealed class Port(Wire value, IReadOnlyList<PlannedTask> after)
         return new Port(either, after) { Case = (isLeft, this) };
     }
 
-    /// <summary>One task that ends last and has the value as its output.</summary>
+    /// <summary>
+    /// Returns a single task that finishes last and has the value as its output. An echo task is added if there is no such task.
+    /// </summary>
     public PlannedTask AsTask() =>
         after is [var only] && ReferenceEquals(only.Output.Value, value) ? only : new("value", after, _ => PlannedTask.Echo(value));
 }
 
-/// <summary>A task of the document. It gets its ID when the whole graph is known, and its fields are written after that.</summary>
+/// <summary>
+/// Represents a task of the document that is being compiled. It gets its ID only when the whole graph is known, so a delegate writes its
+/// fields later.
+/// </summary>
 internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> after, Func<FlowDocument, JsonObject> fields)
 {
     public string Name => name;
@@ -51,19 +62,21 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> after,
 
     public string? Id { get; set; }
 
-    /// <summary>The tool that it calls and is named after; null for any other task.</summary>
+    /// <summary>Gets the handler call that the task makes and is named after, or null for any other kind of task.</summary>
     public ToolCall? Call { get; init; }
 
-    /// <summary>The event that it waits for; null for none.</summary>
+    /// <summary>Gets the signal that the task waits for, or null.</summary>
     public AwaitedEvent? Event { get; init; }
 
-    /// <summary>The names of the events that it and the tasks before it wait for; known once it is written.</summary>
+    /// <summary>Gets or sets the names of the signals that this task and all earlier tasks wait for. <c>Write</c> sets it.</summary>
     private ImmutableHashSet<string> Awaited { get; set; } = [];
 
-    /// <summary>True for the step of a <c>Bind</c>.</summary>
+    /// <summary>Gets or sets whether this is the step of a <c>Bind</c>, whose handler may return a workflow.</summary>
     public bool MayReturnFlow { get; set; }
 
-    /// <summary>The nearest event with a constant name that it or a task before it waits for; known once it is written.</summary>
+    /// <summary>
+    /// Gets or sets the nearest signal with a constant name that this task or an earlier task waits for. <c>Write</c> sets it.
+    /// </summary>
     private AwaitedEvent? LastConstant { get; set; }
 
     public Port Output => field ??= new(new Wire.Computed(() => $"$OUTPUT[{Id}]", IsVariable: true), [this]);

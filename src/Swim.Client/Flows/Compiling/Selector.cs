@@ -3,10 +3,13 @@ using System.Text.Json;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>Gives the value of a lambda for these values of its parameters.</summary>
+/// <summary>Computes the symbolic value of a lambda in a typed flow from the symbolic values of its parameters.</summary>
 internal delegate Wire Shape(Wire[] parameters, JsonSerializerOptions json);
 
-/// <summary>Reads a lambda that only rearranges values. Nodes run no C#, so anything else is refused.</summary>
+/// <summary>
+/// Translates a lambda in a typed flow, such as that of <c>Select</c>, into a <c>Projection</c>. Nodes run no C#, so the lambda may only
+/// read members, build records and arrays, and use constants. Anything else is rejected.
+/// </summary>
 internal sealed class Selector(LambdaExpression lambda)
 {
     public static Shape Read(LambdaExpression selector)
@@ -15,7 +18,10 @@ internal sealed class Selector(LambdaExpression lambda)
         return new Selector(selector).ShapeOf(selector.Body, selector.ReturnType);
     }
 
-    /// <summary>Reads an argument of a step. A value of a derived type needs its mark if the parameter is polymorphic.</summary>
+    /// <summary>
+    /// Translates one argument of a step's handler call. If the parameter's type is polymorphic, a value of a derived type gets its type
+    /// discriminator.
+    /// </summary>
     public static Shape ReadArgument(Expression argument, ParameterExpression input, Type parameter)
     {
         var lambda = Expression.Lambda(argument, input);
@@ -41,10 +47,11 @@ internal sealed class Selector(LambdaExpression lambda)
         return (_, json) => Wire.Of(value, type, json);
     }
 
+    /// <summary>Returns true if a cast between the types leaves the JSON unchanged.</summary>
     private static bool KeepsJson(Type from, Type to) =>
         to.IsAssignableFrom(from) || (from == typeof(int) && (to == typeof(long) || to == typeof(double) || to == typeof(decimal)));
 
-    // A value that is passed on as its base type would lack the mark of its own.
+    // An upcast is rejected if the base type is polymorphic, because the value would lack its type discriminator.
     private static Shape Upcast(Shape shape, Type from, Type to) => (values, json) => json.GetTypeInfo(to).PolymorphismOptions is null
         ? shape(values, json)
         : throw new InvalidOperationException($"A flow cannot make a {to.Name} of a {from.Name}: let a step return a {to.Name}.");

@@ -6,7 +6,10 @@ using System.Text.RegularExpressions;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>How names and texts are written in a document.</summary>
+/// <summary>
+/// Formats the strings, names, durations and enum values that the client writes into workflow documents, and escapes them for the
+/// documents' expression language.
+/// </summary>
 internal static partial class Spelling
 {
     /// <summary>The longest wait that a document can have.</summary>
@@ -16,22 +19,28 @@ internal static partial class Spelling
 
     public static string TextOf(JsonObject document) => document.ToJsonString(Plain);
 
-    /// <summary>Returns what <see cref="TextOf"/> writes between the quotes of a string.</summary>
+    /// <summary>Escapes text as <see cref="TextOf"/> does inside a JSON string.</summary>
     public static string Escape(string text) => text.AsSpan().ContainsAnyExceptInRange(' ', '~') || text.AsSpan().ContainsAny('"', '\\')
         ? JsonValue.Create(text).ToJsonString(Plain)[1..^1]
         : text;
 
+    /// <summary>Wraps an expression in the delimiters that embed it in a string.</summary>
     public static string Embed(string expression) => "${{ " + expression + " }}";
 
+    /// <summary>Returns the text as a string literal of the expression language.</summary>
     public static string Quote(string text) => $"'{Special().Replace(text, static unit => $"\\x{(int)unit.Value[0]:x2}")}'";
 
-    /// <summary>
-    /// Text in which nothing is a reference. What <c>$$</c> means depends on the place and the input, but an inserted value is never read
-    /// again. So an expression inserts each sign. It names a variable, or it would be text itself.
-    /// </summary>
+    /// <summary>Escapes text so that a node reads no part of it as a reference or an expression.</summary>
+    /// <remarks>
+    /// Each special character is replaced by an expression that yields it, because an inserted value is never parsed again. Doubling the
+    /// dollar sign wouldn't work, because the meaning of <c>$$</c> depends on its position and on the input. The expression mentions
+    /// <c>$RUN</c>, because braces without a variable are plain text.
+    /// </remarks>
     public static string AsText(string text) => Marker().Replace(text, static sign => Embed($"true ? {Quote(sign.Value)} : $RUN"));
 
-    /// <summary>What the IDs of a tool's tasks begin with.</summary>
+    /// <summary>
+    /// Returns the prefix of the task IDs for a handler or signal name: the part after the colon, reduced to 64 safe characters.
+    /// </summary>
     public static string NameOf(string tool) => string.Concat(tool[(tool.LastIndexOf(':') + 1)..].Take(64)
         .Select(static unit => char.IsAsciiLetterOrDigit(unit) || unit == '-' ? unit : '_'));
 
@@ -39,7 +48,7 @@ internal static partial class Spelling
 
     public static string Duration(TimeSpan time) => FormattableString.Invariant($"{(long)time.TotalMilliseconds}ms");
 
-    /// <summary>One of several words, such as <c>cancel_running</c>; null for none.</summary>
+    /// <summary>Returns an enum value in snake case, such as <c>cancel_running</c>, or null for null.</summary>
     [return: NotNullIfNotNull(nameof(choice))]
     public static string? Of<T>(T? choice)
         where T : struct, Enum => choice is { } given ? JsonNamingPolicy.SnakeCaseLower.ConvertName(given.ToString()) : null;

@@ -3,12 +3,18 @@ using Swim.Client.Handlers;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>What the lambda of a step passes to its handler.</summary>
+/// <summary>
+/// Describes the arguments that the lambda of a flow step or a compensation passes to its handler, and converts them into the task's
+/// <c>arguments</c> field.
+/// </summary>
 /// <param name="Inputs">The handler's parameters.</param>
-/// <param name="Values">For each of them, the type that is passed and how its value is made from the step's input.</param>
+/// <param name="Values">For each parameter, the type of the argument and the projection that computes it from the step's input.</param>
 internal sealed record StepArguments(HandlerInputs Inputs, IReadOnlyList<(Type Type, Shape Shape)> Values)
 {
-    /// <summary>Gives the arguments of the task, or null where it has none.</summary>
+    /// <summary>
+    /// Returns the task's arguments, or null if the handler takes none. If the handler takes a single record, the record's members are the
+    /// arguments where possible. Otherwise, the record is passed whole under a reserved name.
+    /// </summary>
     public Wire? Of(Wire input, string tool, JsonSerializerOptions json, bool passesNull)
     {
         var values = Values.Select(value => value.Shape([input], json)).ToList();

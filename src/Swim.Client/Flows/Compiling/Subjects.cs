@@ -3,17 +3,22 @@ using System.Text.Json;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>A subject makes many names of one, as <c>approval/7</c> of <c>approval</c>: for events, and for the keys of limits.</summary>
+/// <summary>
+/// Appends a subject to the name of a signal or the key of a limit, as in <c>approval/7</c>. A subject is a value, such as an order ID,
+/// that gives each item its own signal or limit.
+/// </summary>
 internal static class Subjects
 {
     public const char Separator = '/';
 
-    // Their text is the same in C# and in a document.
+    // These types are formatted in the same way by C# and by a node.
     private static readonly Type[] Allowed =
         [typeof(string), typeof(Guid), typeof(int), typeof(long), typeof(short), typeof(uint), typeof(ulong), typeof(ushort), typeof(byte)];
 
-    /// <summary>Reads <c>x => x.Id</c>; null for no lambda.</summary>
-    /// <exception cref="ArgumentException">It computes something, or gives no string, integer or <see cref="Guid"/>.</exception>
+    /// <summary>Translates a <c>by</c> lambda, such as <c>x =&gt; x.Id</c>. Returns null if there is no lambda.</summary>
+    /// <exception cref="ArgumentException">
+    /// The lambda computes a value, or doesn't return a string, an integer or a <see cref="Guid"/>.
+    /// </exception>
     public static Shape? Read(LambdaExpression? by)
     {
         if (by is null) return null;
@@ -23,7 +28,7 @@ internal static class Subjects
             : throw new ArgumentException($"'{picked}' must be a string, an integer or a Guid, and is a {picked.Type.Name}.", nameof(by));
     }
 
-    /// <summary>The name with its subject, as it stands in a document.</summary>
+    /// <summary>Returns the name and its subject in the syntax of a document.</summary>
     public static string Join(string name, Wire? subject) => subject switch
     {
         null => Spelling.AsText(name),

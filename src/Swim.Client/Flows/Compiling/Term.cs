@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Swim.Client.Flows.Compiling;
 
 /// <summary>
-/// A flow without its types. It is compiled by applying it to a port that stands for the input. That leaves a graph of tasks, with no
-/// trace of brackets.
+/// Represents a typed flow without its type arguments: either a function from an input port to an output port, or a sequence of two flows.
+/// Applying it to the workflow's input produces the task graph, which doesn't depend on how the calls of <c>Then</c> were grouped.
 /// </summary>
 internal sealed class Term
 {
@@ -16,7 +16,9 @@ internal sealed class Term
 
     public Term(Term first, Term next) => _lastToFirst = [next, first];
 
-    /// <summary>Makes new tasks at each call. A chain may have any length.</summary>
+    /// <summary>
+    /// Creates new tasks on every call, and returns the output port. It uses an explicit stack, so that a sequence can have any length.
+    /// </summary>
     public Port Apply(Port port, JsonSerializerOptions json)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();

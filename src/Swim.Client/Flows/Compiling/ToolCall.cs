@@ -6,15 +6,19 @@ using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>The tool of a step, with its settings.</summary>
+/// <summary>
+/// Holds the handler or tool that a step of a typed flow calls, together with the step's settings, and writes them as a task of the
+/// document. Each <c>With</c> method of a step makes a modified copy.
+/// </summary>
 internal sealed record ToolCall(string Tool)
 {
-    /// <summary>What its lambda calls; null for a tool that is named by a text.</summary>
+    /// <summary>Gets the method that the step's lambda calls, or null if the step names its tool with a string.</summary>
     public HandlerCall? Target { get; init; }
 
-    /// <summary>The values of the lambda's parameters. Null where the properties of the input are the arguments.</summary>
+    /// <summary>Gets the arguments in the step's lambda, or null if the properties of the input are the arguments.</summary>
     public StepArguments? Arguments { get; init; }
 
+    /// <summary>Gets whether the step's output is its own input, because the handler returns nothing.</summary>
     public bool PassesInput { get; init; }
 
     public int? Attempts { get; init; }
@@ -29,7 +33,7 @@ internal sealed record ToolCall(string Tool)
 
     public ImmutableList<StepLimit> Concurrency { get; init; } = [];
 
-    /// <summary>The limit that its handler declares; known once the call is bound.</summary>
+    /// <summary>Gets the limits from the handler's attribute. <c>Resolve</c> sets them.</summary>
     public HandlerLimit? DeclaredLimit { get; init; }
 
     public ImmutableList<StepLimit> Rates { get; init; } = [];
@@ -38,7 +42,9 @@ internal sealed record ToolCall(string Tool)
 
     public JsonObject? Breaker { get; init; }
 
-    /// <summary>Writes <c>compensate</c>, given the input of the step and what it passes on. Null for none.</summary>
+    /// <summary>
+    /// Gets a function that writes the <c>compensate</c> field from the step's input and output, or null if there is no compensation.
+    /// </summary>
     public Func<Wire, Wire, FlowOptions, JsonObject>? Undo { get; init; }
 
     private bool IsUndo { get; init; }
@@ -60,11 +66,15 @@ internal sealed record ToolCall(string Tool)
         }
     }
 
-    /// <summary>Its fields as an undo, once the tasks that <paramref name="input"/> names have their IDs.</summary>
+    /// <summary>
+    /// Writes this call as the compensation of another step. The tasks that <paramref name="input"/> refers to must already have their IDs.
+    /// </summary>
     public JsonObject WriteUndo<TIn>(Wire input, FlowOptions options) =>
         (BoundIn(options) with { IsUndo = true }).Write<TIn>(input, options.Json, passesNull: true);
 
-    /// <summary>The same call, with the names that its handler has in the program that writes the document.</summary>
+    /// <summary>
+    /// Returns a copy with the name, parameters and limits that the handler has in the application that writes the document.
+    /// </summary>
     public ToolCall BoundIn(FlowOptions options)
     {
         if (Target is null) return this;
@@ -81,7 +91,7 @@ internal sealed record ToolCall(string Tool)
         Arguments is null ? new Contract(typeof(TIn), json).AsArguments(input, Tool) : Arguments.Of(input, Tool, json, passesNull),
         input, json);
 
-    // The key begins with the tool, or steps that are limited by the same customer would block each other.
+    // Each key begins with the tool's name. Otherwise, different steps that are limited by the same customer would block each other.
     private JsonArray? Write(ImmutableList<StepLimit> limits, Wire input, JsonSerializerOptions json) => limits.IsEmpty ? null : new(
     [
         .. limits.Select(limit =>
@@ -116,5 +126,8 @@ internal sealed record ToolCall(string Tool)
         .With("non_retryable", Policy is { NonRetryable: [_, ..] codes } ? new JsonArray([.. codes.Select(code => (JsonNode)code)]) : null);
 }
 
-/// <summary>A limit of a step: a number at once or a rate, for its tool as a whole or for each subject.</summary>
+/// <summary>
+/// Represents a step's concurrency limit or rate limit. It applies to the tool as a whole, or separately to each value that <c>By</c>
+/// selects.
+/// </summary>
 internal sealed record StepLimit(JsonNode Max, Shape? By, bool IsAdaptive = false);

@@ -3,7 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Client.Flows.Compiling;
 
-/// <summary>What is known of a value before the run.</summary>
+/// <summary>
+/// Represents a symbolic value in the typed flow compiler: a constant, an expression that a node evaluates at run time, or an object or
+/// array of such values.
+/// </summary>
 internal abstract record Wire
 {
     public static Wire Of(JsonNode? constant) => constant switch
@@ -13,17 +16,23 @@ internal abstract record Wire
         _ => new Constant(constant),
     };
 
-    /// <summary>A node that the serializer makes would take keys that differ in case for the same, so the text is parsed.</summary>
+    /// <summary>
+    /// Serializes a constant. Its text is parsed, because a <c>JsonNode</c> from the serializer would treat keys that differ only in case
+    /// as equal.
+    /// </summary>
     public static Wire Of(object? constant, Type type, JsonSerializerOptions json) =>
         Of(JsonNode.Parse(FlowConstants.Write(constant, type, json)));
 
-    /// <summary>As it stands in a document.</summary>
+    /// <summary>Returns the value in the syntax of a document.</summary>
     public abstract JsonNode? Write();
 
-    /// <summary>An expression. Its text has IDs of tasks, so it is made late.</summary>
+    /// <summary>
+    /// Represents an expression that a node evaluates. Its text is produced lazily, because it contains task IDs that are assigned later.
+    /// </summary>
     public sealed record Computed(Func<string> Text, bool IsVariable = false) : Wire
     {
-        // A path in a plain reference would be checked against the input even in a branch that is not taken.
+        // Only a bare variable is written as a plain reference. A node would check a path in a plain reference against the input, even in a
+        // branch that isn't taken.
         public override JsonNode? Write() => IsVariable ? Text() : Spelling.Embed(Text());
     }
 

@@ -5,8 +5,9 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 namespace Swim.Client.Handlers.Lookup;
 
 /// <summary>
-/// The classes of an assembly that have handlers or workflow methods. How they are served is decided only once all services are known, so
-/// that the order of registrations doesn't matter.
+/// Implements <c>AddTasksFromAssembly</c>: it finds the classes of an assembly that have handlers or workflow methods. <c>Resolve</c>
+/// decides later, when all services are known, whether each is served directly or through its interface, so the order of registrations
+/// doesn't matter.
 /// </summary>
 internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
 {
@@ -27,13 +28,16 @@ internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
         services.AddSingleton(this);
         foreach (var type in _classes.Where(static one => !one.IsOfWorkflows && !one.Type.IsAbstract).Select(static one => one.Type))
         {
-            // The application may create such a class only in its interface's factory. A type registration would fail ValidateOnBuild.
+            // The application may create such a class only in a factory for its interface. Registering it by type would fail
+            // `ValidateOnBuild`.
             if (ContractsOf(type).Any()) services.TryAddScoped(type, scope => ActivatorUtilities.CreateInstance(scope, type));
             else services.TryAddScoped(type);
         }
     }
 
-    /// <summary>Returns what to serve besides the types that the application has <paramref name="registered"/> individually.</summary>
+    /// <summary>
+    /// Returns the types to serve in addition to those that the application has <paramref name="registered"/> individually.
+    /// </summary>
     public IEnumerable<HandlerClass> Resolve(IEnumerable<HandlerClass> registered, IServiceProviderIsService? container)
     {
         return _classes.Where(found => !IsRegistered(found)).SelectMany(ServicesOf).Where(service => !IsRegistered(service));
@@ -60,6 +64,7 @@ internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
     private static List<string> NamesOf(HandlerClass type) =>
         [.. type.Handlers(new ServiceClasses(null)).Where(static one => !one.IsForeign).Select(static one => one.Declared.Name)];
 
+    /// <summary>Returns the type's interfaces and abstract base classes that declare handlers.</summary>
     private static IEnumerable<HandlerClass> ContractsOf(Type type) =>
         Ancestry(type).Where(one => one != type && one.IsAbstract && HasAttributes(one)).Select(static one => new HandlerClass(one));
 

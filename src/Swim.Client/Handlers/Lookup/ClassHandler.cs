@@ -3,7 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>A method of a registered class, under one of the names that it is marked with.</summary>
+/// <summary>
+/// Represents one handler of a registered class or interface: a method, together with one of the <c>[SwimTask]</c> attributes that apply to
+/// it. <c>HandlerTable</c> serves these handlers, and <c>HandlerLookup</c> matches the lambdas of jobs against them.
+/// </summary>
 internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMark mark, ServiceClasses services)
 {
     public HandlerClass Owner => owner;
@@ -14,19 +17,27 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMa
 
     public string Origin => TypeNames.Of(owner.Type, method);
 
-    /// <summary>False if the method has another name from a nearer declaration.</summary>
+    /// <summary>
+    /// Gets whether the attribute is on the nearest declaration of the method that has any. An override is nearer than its base method.
+    /// </summary>
     public required bool IsNearest { get; init; }
 
-    /// <summary>True for a name from an inherited interface or a replaced mark. It yields to other handlers of that name.</summary>
+    /// <summary>
+    /// Gets whether the name is only inherited, for example from an interface or from an attribute that an override replaces. Such a
+    /// handler is dropped if another handler has the same name.
+    /// </summary>
     public required bool IsImplied { get; init; }
 
-    /// <summary>True for a name that only an interface has, in a class that marks its handlers itself. It is not served.</summary>
+    /// <summary>
+    /// Gets whether only an interface has this name, although the class declares its own handlers. Such a handler isn't served, because the
+    /// class may only forward the call to another application.
+    /// </summary>
     public required bool IsForeign { get; init; }
 
-    /// <summary>Its names, and the settings that are known without creating the service.</summary>
+    /// <summary>Gets the handler's names, and the settings that are known without creating the service.</summary>
     public SwimTaskAttribute Declared { get; } = mark.MergedWith([], owner.Suffix);
 
-    /// <summary>The class of the object that the method is called on.</summary>
+    /// <summary>Gets the concrete class that the method is called on, or the registered type while that class is unknown.</summary>
     public Type Class => method.IsStatic || owner.IsRemote ? owner.Type : services.Noted(owner.Type) ?? owner.Type;
 
     /// <summary>The method of <see cref="Class"/> that runs. It is cached, so read it only after startup has found that class.</summary>
@@ -37,17 +48,17 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMa
 
     public SwimTaskAttribute Settings => mark.MergedWith(AllMarks, owner.Suffix);
 
-    /// <summary>The declarations through which a program without this class may call it.</summary>
+    /// <summary>Gets the declarations with this handler's name, through which an application without this class may call it.</summary>
     public IEnumerable<TaskMark> Contracts =>
         TaskMark.AllOf(owner.Type, method).Where(other => mark.Task.Names.Contains(other.Task.Name));
 
-    /// <summary>True if the call, made on this handler's object, would run this handler's method.</summary>
+    /// <summary>Returns true if making the call on this handler's object would run this handler's method.</summary>
     public bool Runs(HandlerCall call) => method.IsStatic || call.Method.IsStatic
         ? MethodDispatch.AreSame(method, call.Method)
         : call.Type.IsAssignableFrom(Class)
             && MethodDispatch.AreSame(MethodDispatch.On(Class, call.Method), MethodDispatch.On(Class, method));
 
-    /// <summary>True if the service may be an instance of the called class, or a decorator around one.</summary>
+    /// <summary>Returns true if this handler's service may be an instance of the called class, or a decorator around one.</summary>
     public bool MayReach(HandlerCall call)
     {
         if (method.IsStatic || call.BorrowsMark || call.Mark is null) return false;

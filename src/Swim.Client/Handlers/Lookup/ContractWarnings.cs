@@ -1,6 +1,9 @@
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>Finds where a handler differs from its interface or base class, which is all that another program may know of it.</summary>
+/// <summary>
+/// Finds the startup warnings for a handler whose settings or parameter names differ from its contract, which is its declaration in an
+/// interface or base class. Another application that enqueues the job may know only the contract.
+/// </summary>
 internal static class ContractWarnings
 {
     public static IEnumerable<string> Of(ClassHandler handler, ServiceClasses services) =>

@@ -2,7 +2,10 @@ using System.Reflection;
 
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>Recognizes a decorator by its dependencies. Which instance it wraps is known only at run time.</summary>
+/// <summary>
+/// Guesses from a class's constructor parameters and fields whether it may be a decorator around another handler class. <c>ClassHandler</c>
+/// needs the guess, because the instance that a decorator wraps is known only at run time.
+/// </summary>
 internal static class Decorators
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
@@ -10,7 +13,9 @@ internal static class Decorators
     // Generic classes can depend on ever deeper instantiations of themselves.
     private const int DepthMax = 8;
 
-    /// <summary>True if a class can hold <paramref name="inner"/>, directly or through other implementations of the contract.</summary>
+    /// <summary>
+    /// Returns true if the outer class can hold an <paramref name="inner"/>, directly or through other implementations of the contract.
+    /// </summary>
     public static bool MayWrap(Type outer, Type inner, Type contract)
     {
         List<Type> layer = [outer];
@@ -32,7 +37,8 @@ internal static class Decorators
         .. DependenciesOf(type.BaseType),
     ];
 
-    // Other generic types, such as ILogger<T>, provide no instance of their type argument.
+    // Returns the element type of an array, collection, factory or `Lazy`. Other generic types, such as `ILogger<T>`, provide no instance
+    // of their type argument.
     private static Type Unwrap(Type type)
     {
         if (type.IsArray) return type.GetElementType()!;

@@ -4,7 +4,10 @@ using System.Reflection;
 
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>What a lambda calls, as far as its types tell. There is one object for each type and method.</summary>
+/// <summary>
+/// Describes the method that the lambda of a job or step calls, as far as the lambda's static types show. <c>HandlerLookup</c> then
+/// resolves it to a registered handler. Instances are cached for each type and method, so they can be compared by reference.
+/// </summary>
 internal sealed class HandlerCall
 {
     private static readonly ConcurrentDictionary<(Type Type, MethodInfo Method, bool IsStep), HandlerCall> Known = new();
@@ -13,11 +16,12 @@ internal sealed class HandlerCall
     {
         Type = type;
         Method = MethodDispatch.On(type, named);
-        // A cast to an interface chooses the name that the interface gives.
+        // A call through an interface that has the attribute uses the interface's handler name.
         var isContract = named.DeclaringType!.IsInterface && TaskMark.IsOn(named);
         var marks = isContract ? TaskMark.AllOf(named.DeclaringType, named) : TaskMark.AllOf(type, Method);
         Mark = TaskMark.Nearest(marks) is [var only] ? only : null;
-        // The document of a step names the base of an override that only adds a name, and IDs depend on that.
+        // If an override's attribute has only a name and no settings, a flow step uses the base method's name. Workflow IDs depend on that
+        // choice.
         var ofBase = marks.FindAll(mark => MethodDispatch.AreSame(mark.Method, named));
         if (isStep && Mark?.Task is not { HasSettings: true } && ofBase is [var inherited]) Mark = inherited;
         BorrowsMark = !isContract && !type.IsInterface && Mark is { IsOnInterface: true };
@@ -26,23 +30,23 @@ internal sealed class HandlerCall
         Inputs = new HandlerInputs((isContract || named.IsGenericMethod ? named : Method).GetParameters());
     }
 
-    /// <summary>The type of the object that it is called on; for a static method, its class.</summary>
+    /// <summary>Gets the type of the object that the method is called on or, for a static method, its class.</summary>
     public Type Type { get; }
 
     public MethodInfo Method { get; }
 
     public HandlerInputs Inputs { get; }
 
-    /// <summary>Null where only an implementation or an override can have the mark.</summary>
+    /// <summary>Gets the attribute that names the handler, or null if only an implementation or an override can have it.</summary>
     public TaskMark? Mark { get; }
 
-    /// <summary>The name and the settings of <see cref="Mark"/>.</summary>
+    /// <summary>Gets the name and the merged settings of <see cref="Mark"/>.</summary>
     public SwimTaskAttribute? Task { get; }
 
-    /// <summary>True for the method of a class whose mark is only on an interface.</summary>
+    /// <summary>Gets whether the call is to a class method whose attribute is only on an interface.</summary>
     public bool BorrowsMark { get; }
 
-    /// <summary>True if other types have the same mark, because it is inherited or stands in a generic type.</summary>
+    /// <summary>Gets whether other types have the same attribute, because it is inherited or declared in a generic type.</summary>
     public bool SharesMark => Mark?.Method.DeclaringType != Type || Type.IsGenericType;
 
     /// <exception cref="ArgumentException">The method cannot be a handler.</exception>
@@ -56,20 +60,27 @@ internal sealed class HandlerCall
 
     public override string ToString() => TypeNames.Of(Type, Method);
 
-    // A cast to a base type leaves the object what it is.
+    // A cast to a base type is ignored, because it doesn't change the object's actual type.
     private static Type TypeOf(Expression target) =>
         Lambdas.Unwrap(target).Type is var inner && inner.IsAssignableTo(target.Type) ? inner : target.Type;
 }
 
-/// <summary>The task that a lambda is stored as.</summary>
-/// <param name="Task">Its name and settings.</param>
-/// <param name="Inputs">The parameters whose names the arguments get.</param>
-/// <param name="IsLocal">True if this program has the handler, and so reads the arguments as every instance does.</param>
+/// <summary>
+/// Holds the result of resolving a lambda: the handler name and the argument names under which its job or step is stored.
+/// </summary>
+/// <param name="Task">The handler's name and settings.</param>
+/// <param name="Inputs">The parameters after which the arguments are named.</param>
+/// <param name="IsLocal">
+/// Whether this application has the handler, so that its own types and JSON options show whether the arguments can be read.
+/// </param>
 internal sealed record HandlerBinding(SwimTaskAttribute Task, HandlerInputs Inputs, bool IsLocal)
 {
     public Jobs.JobTemplates Templates { get; } = new();
 
-    /// <summary>Returns itself, or throws an <see cref="ArgumentException"/> if a workflow method stands where a handler is needed.</summary>
+    /// <summary>
+    /// Returns this binding, or throws an <see cref="ArgumentException"/> if it is a workflow method. <c>use</c> names the purpose in the
+    /// message.
+    /// </summary>
     public HandlerBinding AsHandler(string use) => !Task.IsWorkflow
         ? this
         : throw new ArgumentException($"{Task.Name} is a workflow method, and cannot be {use}. Enqueue it from a handler.");

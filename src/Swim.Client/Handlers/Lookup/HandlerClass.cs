@@ -2,21 +2,24 @@ using System.Reflection;
 
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>A class or interface whose marked methods are handlers.</summary>
-/// <param name="Type">The service that is resolved for an attempt.</param>
-/// <param name="Suffix">What is appended to the names of its tasks; null for nothing.</param>
-/// <param name="IsRemote">True if another program runs them.</param>
+/// <summary>
+/// Represents the registration of a class or interface that has handlers or workflow methods, as made by <c>AddTasks</c>,
+/// <c>AddWorkflows</c> or <c>AddRemoteTasks</c>.
+/// </summary>
+/// <param name="Type">The service type, which is resolved for each attempt.</param>
+/// <param name="Suffix">The suffix that is appended to the handler names, or null.</param>
+/// <param name="IsRemote">Whether another application runs the handlers, so that this application only enqueues them.</param>
 internal sealed record HandlerClass(Type Type, string? Suffix = null, bool IsRemote = false)
 {
     private const BindingFlags Any =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
 
-    /// <summary>True if it was added for its workflow methods. Such a class is no service.</summary>
+    /// <summary>Gets whether the type was registered for its workflow methods. Such a class isn't resolved from the container.</summary>
     public bool IsOfWorkflows { get; init; }
 
     public string Name => TypeNames.Of(Type);
 
-    /// <summary>Gives one entry for each name that one of its methods is marked with.</summary>
+    /// <summary>Returns one handler for each method and each distinct name in the attributes that apply to that method.</summary>
     public IEnumerable<ClassHandler> Handlers(ServiceClasses services) =>
         from method in Methods()
         let marks = TaskMark.AllOf(Type, method)
@@ -33,7 +36,8 @@ internal sealed record HandlerClass(Type Type, string? Suffix = null, bool IsRem
 
     private bool IsOwn(TaskMark mark) => mark.Method.DeclaringType == Type || !(mark.IsOnInterface || mark.Method.IsPrivate);
 
-    // Reflection leaves out the private methods of base classes, among them their explicit implementations.
+    // The interfaces are searched too, because `GetMethods` omits the private methods of base classes, including their explicit
+    // implementations.
     private IEnumerable<MethodInfo> Methods() => Type.GetMethods(Any)
         .Concat(Type.GetInterfaces().SelectMany(static contract => contract.GetMethods(BindingFlags.Public | BindingFlags.Instance)))
         .Select(method => MethodDispatch.On(Type, method))

@@ -6,23 +6,24 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Swim.Client.Handlers.Lookup;
 
 /// <summary>
-/// Finds the handler of a lambda, for jobs, schedules, steps and the outbox alike. It is the registered one that runs the method which the
-/// lambda would call. Design: docs/internals/execution.md.
+/// Resolves the lambda of a job, schedule, step or outbox row to the handler name under which it is stored. It chooses the registered
+/// handler that runs the method that the lambda would call. If there is none, it uses the name in the method's attribute, because another
+/// application may run the handler. See docs/internals/execution.md.
 /// </summary>
 internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, ServiceClasses services, ILogger log)
 {
     private readonly ConcurrentDictionary<HandlerCall, HandlerBinding> _found = new();
     private readonly ConcurrentDictionary<string, bool> _told = new();
 
-    /// <summary>Knows no handler, and so goes by the marks alone.</summary>
+    /// <summary>Gets a lookup that has no registered handlers, and therefore relies only on attributes.</summary>
     public static HandlerLookup None { get; } = Without(NullLogger.Instance);
 
-    /// <summary>All names that this program serves, also by lambdas.</summary>
+    /// <summary>Gets all handler names that this application serves, including those of delegates.</summary>
     public HashSet<string> ServedNames { get; init; } = [];
 
     public static HandlerLookup Without(ILogger log) => new([], new ServiceClasses(null), log);
 
-    /// <summary>Gives that of a program, which may be only a client.</summary>
+    /// <summary>Returns the lookup of an application, which may be only a client with no handlers of its own.</summary>
     public static HandlerLookup Of(IServiceProvider program)
     {
         if (program.GetService<HandlerTable>() is { } table) return table.Lookup;
@@ -33,10 +34,11 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
 
     public static ILogger LogOf(ILoggerFactory? loggers) => loggers?.CreateLogger("Swim.Tasks") ?? NullLogger.Instance;
 
-    /// <exception cref="ArgumentException">Another method would run, or none; the message says what to write.</exception>
+    /// <exception cref="ArgumentException">A different method would run, or none. The message says how to fix the lambda.</exception>
     public HandlerBinding Find(HandlerCall call) =>
         services.MayCreate ? _found.GetOrAdd(call, static (call, self) => self.Search(call), this) : Search(call);
 
+    /// <summary>Narrows the candidates to those that match the predicate, unless none does.</summary>
     private static List<ClassHandler> Prefer(List<ClassHandler> all, Predicate<ClassHandler> isBetter) =>
         all.Count > 1 && all.FindAll(isBetter) is { Count: > 0 } better ? better : all;
 
@@ -53,7 +55,8 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         var fitting = handlers.Where(handler => handler.Runs(call) && MayServe(call, handler)).ToList();
         fitting = Prefer(fitting, handler => handler.Owner.Type == call.Type);
         fitting = Prefer(fitting, handler => handler.Class == services.ClassOf(call.Type));
-        // A class that is registered with and without a suffix keeps its plain names only for the work that is stored under them.
+        // If a class is registered both with and without a suffix, new work uses the suffix. The plain names serve only work that is
+        // already stored.
         if (fitting.DistinctBy(static handler => handler.Owner.Type).Count() == 1)
             fitting = Prefer(fitting, static handler => handler.Owner.Suffix is not null);
         fitting = Prefer(fitting, handler => HasNameOf(call, handler));
@@ -72,7 +75,7 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
     private bool MayServe(HandlerCall call, ClassHandler handler)
     {
         if (handler.Owner.Type == call.Type || call.Task is not { Name: var name }) return true;
-        // The service of an interface may be another class tomorrow.
+        // A call on a class can't rely on an interface's registration, because a later deployment may map that interface to another class.
         if (call.BorrowsMark && handler.Owner.Type.IsInterface) return false;
         return handler.Mark.Task.Names.Contains(name) || (!ServedNames.Contains(name) && handler.Class == services.ClassOf(call.Type));
     }
@@ -85,12 +88,13 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
             var type = TypeNames.Of(call.Type);
             var message = $"{WrongClass(call, handler)} To run it in {TypeNames.Of(other)}, mark the method in {type} and call "
                 + $"AddTasks<{type}>(). Otherwise write the lambda for {handler.Owner.Name}.";
-            // A class that has the name itself may be meant, for example behind a service that only enqueues.
+            // This is only a warning if the handler's class declares the name itself. That may be intended, as when the interface's service
+            // only enqueues.
             if (!hasName || (handler.IsImplied && handler.Mark.IsOnInterface)) throw new ArgumentException(message);
             Warn(message);
         }
 
-        // Where it reaches the handler, the lambda's own spelling stays, since the ID of a workflow depends on it.
+        // The lambda's own handler name and parameter names are kept if they reach the handler, because a workflow's ID depends on them.
         var inputs = new HandlerInputs(handler.Method.GetParameters());
         var ownNames = handlers.Where(one => one.Owner.Type == handler.Owner.Type && one.Method == handler.Method)
             .SelectMany(static one => one.Declared.Names);
@@ -100,7 +104,7 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
             !handler.Owner.IsRemote);
     }
 
-    // Gives the class that the lambda's type stands for in this program, if that is not the handler's.
+    // Returns the class that the lambda's type resolves to in this application, or null if that is the handler's class or is unknown.
     private Type? OtherClassOf(HandlerCall call, ClassHandler handler)
     {
         if (call.Method.IsStatic || handler.Owner.Type == call.Type || handler.Class == call.Type) return null;
@@ -108,7 +112,8 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         return meant.IsAbstract || meant == handler.Class ? null : meant;
     }
 
-    // No registered class has the method, so it is the contract of a handler elsewhere, unless its mark leads to a sibling.
+    // Binds a call that no registered class runs. It is assumed to be for a handler in another application, unless its attribute would make
+    // a different local class run the job.
     private HandlerBinding ByMark(HandlerCall call)
     {
         var mark = call.Mark ?? throw call.Unmarked();

@@ -1,6 +1,9 @@
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>Reports the settings that a class inherits from an interface, because the attribute on the class doesn't show them.</summary>
+/// <summary>
+/// Finds the startup warnings for settings that a handler class inherits from an interface, which a reader of the class's own attribute
+/// can't see.
+/// </summary>
 internal static class InheritedSettings
 {
     private const string DefaultAttempts = "15 for a job or workflow method step, 8 for a recurring job, 1 for a typed flow or YAML step";

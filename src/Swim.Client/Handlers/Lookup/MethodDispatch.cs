@@ -3,12 +3,15 @@ using System.Runtime.CompilerServices;
 
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>Follows overrides and implementations of interfaces, as a call in C# does.</summary>
+/// <summary>
+/// Resolves overrides and interface implementations by reflection, as a virtual call does. The handler lookup uses it to tell which method
+/// a lambda would run, and which attributes apply to that method.
+/// </summary>
 internal static class MethodDispatch
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    /// <summary>Gives the method that runs when <paramref name="method"/> is called on an object of that type.</summary>
+    /// <summary>Returns the method that runs when <paramref name="method"/> is called on an object of the specified type.</summary>
     public static MethodInfo On(Type type, MethodInfo method)
     {
         if (!method.IsVirtual || method.IsStatic || type.IsInterface) return method;
@@ -16,16 +19,19 @@ internal static class MethodDispatch
         return VirtualsNamed(type, method.Name).FirstOrDefault(one => WithOverridden(one).Any(old => AreSame(old, method))) ?? method;
     }
 
-    /// <summary>Gives the method itself, then those that it overrides, and then those of the interfaces that it implements.</summary>
+    /// <summary>
+    /// Returns the method itself, then the methods that it overrides, and then the interface methods with a handler attribute that it
+    /// implements.
+    /// </summary>
     public static IEnumerable<MethodInfo> Declarations(Type type, MethodInfo method) => type.IsInterface || method.IsStatic
         ? [method]
         : WithOverridden(method).Concat(OfInterfaces(type).Where(one => !AreSame(one, method) && AreSame(On(type, one), method)));
 
-    /// <summary>Gives the methods with a mark in all interfaces of a type.</summary>
+    /// <summary>Returns the methods that have a handler attribute in any interface of a type.</summary>
     public static IEnumerable<MethodInfo> OfInterfaces(Type type) => type.GetInterfaces()
         .SelectMany(static contract => contract.GetMethods(Declared)).Where(TaskMark.IsOn);
 
-    /// <summary>Unlike <c>==</c>, this ignores through which derived type a method was found.</summary>
+    /// <summary>Compares two methods. Unlike <c>==</c>, this ignores the derived type through which each was found.</summary>
     public static bool AreSame(MethodInfo one, MethodInfo other) =>
         one.DeclaringType == other.DeclaringType && one.HasSameMetadataDefinitionAs(other);
 

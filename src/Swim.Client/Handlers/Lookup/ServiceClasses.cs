@@ -3,7 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>Tells which class stands behind a service. Factories and decorators hide that, so each service is created once.</summary>
+/// <summary>
+/// Finds the concrete class behind a service type, so that the attributes on that class can be read. Factories and decorators hide the
+/// class, so each service is created once, and the result is cached.
+/// </summary>
 internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
 {
     // A constructor may enqueue a job for its own class, which must not create that class again.
@@ -13,15 +16,20 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
     private readonly ConcurrentDictionary<Type, Type?> _classes = new();
     private readonly ConcurrentBag<Type> _needMiddleware = [];
 
-    /// <summary>False until the handlers are checked. Before that, the caller may be the constructor of one of their services.</summary>
+    /// <summary>
+    /// Gets or sets whether services may be created. It is false until the handlers are validated, because the caller may be one of their
+    /// constructors.
+    /// </summary>
     public bool MayCreate { get; set; } = true;
 
-    /// <summary>Saves creating a service that the check at the start has created.</summary>
+    /// <summary>Records the class of a service that the startup check has created, so that it needn't be created again.</summary>
     public void Note(Type service, object instance) => _classes[service] = instance.GetType();
 
     public void NoteClass(Type service, Type implementation) => _classes[service] = implementation;
 
-    /// <summary>For a service that can be created only in an attempt. Its own type has to stand for its class.</summary>
+    /// <summary>
+    /// Records a service that can be created only inside an attempt's middleware. The service type then stands in for its class.
+    /// </summary>
     public void NoteNeedsMiddleware(Type service)
     {
         _classes[service] = service;
@@ -30,14 +38,17 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
 
     public Type? Noted(Type service) => _classes.GetValueOrDefault(service);
 
-    /// <summary>Gives null if the service is not registered.</summary>
+    /// <summary>
+    /// Returns the service's concrete class, and creates the service if necessary. Returns null if it isn't registered or can't be created
+    /// yet.
+    /// </summary>
     public Type? ClassOf(Type service)
     {
         if (service.IsSealed) return service;
         return _isCreating || !MayCreate || scopes is null ? Noted(service) : _classes.GetOrAdd(service, Create);
     }
 
-    // The caller cannot wait, and an exception here says nothing about the class.
+    // The caller is synchronous and can't await this. An exception from disposing says nothing about the class.
     private static async Task CloseAsync(AsyncServiceScope scope) =>
         await scope.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -51,8 +62,8 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // A constructor may throw anything, for example outside of a request.
-            // If one handler of this type has failed in the same way at the start, the service is taken to be that one.
+            // A constructor may throw anything, for example outside a web request. If exactly one handler class of this type failed in the
+            // same way at startup, assume that it is the service's class.
             return _needMiddleware.Where(service.IsAssignableFrom).ToList() is [var only] ? only : typeof(ClassThatCannotBeCreated);
         }
         finally

@@ -3,7 +3,11 @@ using Swim.Client.Workflows;
 
 namespace Swim.Client.Handlers.Lookup;
 
-/// <summary>A <see cref="SwimTaskAttribute"/>, and the method on which it is written.</summary>
+/// <summary>
+/// Pairs a <see cref="SwimTaskAttribute"/> with the method declaration that it is written on. Attributes on an override, its base methods
+/// and its interfaces can all apply to one handler, and this type finds and merges them. A <c>SwimWorkflowAttribute</c> is converted to the
+/// same form.
+/// </summary>
 internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
 {
     public bool IsOnInterface => Method.DeclaringType!.IsInterface;
@@ -11,7 +15,10 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
     public static bool IsOn(MethodInfo method) =>
         method.IsDefined(typeof(SwimTaskAttribute)) || method.IsDefined(typeof(SwimWorkflowAttribute));
 
-    /// <summary>Gives all marks that apply to a method of that type, the nearest first.</summary>
+    /// <summary>
+    /// Returns all attributes that apply to a method of the type, nearest first: its own, those of its base methods, and those of
+    /// interfaces.
+    /// </summary>
     public static List<TaskMark> AllOf(Type type, MethodInfo method) =>
     [
         .. from declaration in MethodDispatch.Declarations(type, method)
@@ -20,12 +27,17 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
            select new TaskMark(task, declaration),
     ];
 
-    /// <summary>Gives the marks of the nearest declaration that has any. All interfaces are equally near.</summary>
+    /// <summary>Returns the attributes of the nearest declaration that has any. All interfaces are equally near.</summary>
     public static List<TaskMark> Nearest(List<TaskMark> all) =>
         [.. all.Where(mark => mark.Method == all[0].Method || all[0].IsOnInterface).DistinctBy(static mark => mark.Task.Name)];
 
-    /// <summary>Gives this mark with each setting taken from the first of <paramref name="all"/> that has its name and sets it.</summary>
-    /// <remarks>The attribute that a lambda has <paramref name="called"/>, or else this one, decides whether interfaces count.</remarks>
+    /// <summary>
+    /// Returns this attribute with merged settings. Each setting comes from the first of <paramref name="all"/> that has the same name and
+    /// sets it.
+    /// </summary>
+    /// <remarks>
+    /// <c>InheritInterfaceSettings</c> is read from the attribute that a lambda has <paramref name="called"/>, or else from this attribute.
+    /// </remarks>
     public SwimTaskAttribute MergedWith(List<TaskMark> all, string? suffix = null, TaskMark? called = null)
     {
         var skipsInterfaces = (called ?? this) is { IsOnInterface: false, Task.InheritInterfaceSettings: false };
@@ -53,7 +65,7 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
             BreakFor = breaker?.BreakFor,
             NeedsMajority = First(static task => task.NeedsMajority) is not null,
             IsWorkflow = Task.IsWorkflow,
-            // A version belongs to the code, under whichever name that runs.
+            // The version describes the code, so it is shared by all names of the method.
             Version = all.Append(this).Max(static mark => mark.Task.Version),
         };
         if (same.Find(static task => task.HasAttempts) is { } counted) merged.Attempts = counted.Attempts;
@@ -67,7 +79,8 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
 
     private static bool IsSet(string? timeout) => !string.IsNullOrWhiteSpace(timeout);
 
-    // Other declarations of the method may have other names for the parameter, but they have it in the same place.
+    // Returns the index of the input with this name. Other declarations of the method may name it differently, but have it at the same
+    // index.
     private int? FindInput(string? name) => new HandlerInputs(Method.GetParameters()).All.Index()
         .Where(input => input.Item.Name == name).Select(static input => (int?)input.Index).FirstOrDefault();
 }

@@ -8,19 +8,25 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Workflows.Calls;
 
-/// <summary>A call with its evaluated arguments. <paramref name="Inputs"/> is null for a tool that is named by a text.</summary>
+/// <summary>
+/// Describes a workflow method's call, with its arguments evaluated. <paramref name="Inputs"/> is null unless the call was given as a
+/// lambda.
+/// </summary>
 internal sealed record StepCall(SwimTaskAttribute Task, HandlerInputs? Inputs, JobArguments Arguments, UndoCall? Undo)
 {
-    /// <summary>Writes the document of a flow. It is null for any other call.</summary>
+    /// <summary>Gets the function that writes the document of a typed flow, or null for any other call.</summary>
     public Func<StepOptions, string>? WriteFlow { get; init; }
 
     public bool IsOfWorkflow => WriteFlow is not null || Task.IsWorkflow;
 }
 
-/// <summary>The undo of a call. Its arguments are made from the result of that call.</summary>
+/// <summary>Describes the compensation of a call. Its arguments can be computed from that call's result.</summary>
 internal sealed record UndoCall(SwimTaskAttribute Task, StepArguments Arguments);
 
-/// <summary>Reads what a workflow method gives to <c>CallAsync</c>. A call that cannot be made is an ArgumentException.</summary>
+/// <summary>
+/// Converts the arguments of <c>WorkflowContext.CallAsync</c> into a <c>StepCall</c>. The call can be a lambda, a handler name or a typed
+/// flow. An invalid call throws <c>ArgumentException</c>, which blocks the run.
+/// </summary>
 internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<HandlerCall, HandlerBinding> find)
 {
     private static readonly ParameterExpression Unused = Expression.Parameter(typeof(object));
@@ -51,7 +57,10 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         return new StepCall(task, null, new JobArguments(input, names), null);
     }
 
-    /// <summary>Writing a flow looks for its handlers, which may start threads. So it is done <paramref name="outside"/>.</summary>
+    /// <summary>
+    /// Reads the call of a typed flow. Compiling the flow resolves its handlers, which may start threads, so that is done through
+    /// <paramref name="outside"/>, away from the workflow's scheduler.
+    /// </summary>
     public StepCall Read<TIn, TOut>(string name, Flow<TIn, TOut> flow, TIn input, LambdaExpression? undo, Action<Action> outside)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);

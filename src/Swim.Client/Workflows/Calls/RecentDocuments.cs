@@ -4,7 +4,10 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Client.Workflows.Calls;
 
-/// <summary>Writes the documents of calls. It keeps that of each handler's last plain call, since the next is usually the same.</summary>
+/// <summary>
+/// Writes the document and the input for each call of a workflow method. For each handler, it caches the document of the last call without
+/// options or a compensation, because the next call usually has the same document.
+/// </summary>
 internal sealed class RecentDocuments(JsonSerializerOptions json)
 {
     private readonly ConcurrentDictionary<SwimTaskAttribute, (JsonObject References, string Document)> _last =
@@ -12,7 +15,8 @@ internal sealed class RecentDocuments(JsonSerializerOptions json)
 
     public (string Document, string Input) Write(StepCall call, StepOptions options, bool isReplay)
     {
-        // A replay writes an undo too, because a query among its arguments may change the method's state.
+        // A replay needs no document, but it still writes a compensation, because a lazy query in its arguments may change the method's
+        // state.
         if (isReplay && call.Undo is null) return ("", call.Arguments.InputJson);
         var isPlain = call is { Inputs: not null, Undo: null } && options == StepOptions.Default;
         if (isPlain && _last.TryGetValue(call.Task, out var last) && JsonNode.DeepEquals(last.References, call.Arguments.References))

@@ -7,15 +7,20 @@ using Swim.Client.Jobs;
 
 namespace Swim.Client.Workflows.Calls;
 
-/// <summary>Writes a call as a workflow of one task. All values go into its input, so that similar calls share one document.</summary>
+/// <summary>
+/// Converts a workflow method's call into a child workflow with one task, including its retries, limits and compensation. All values go
+/// into the child's input, so that similar calls share one document.
+/// </summary>
 internal sealed class StepDocument(StepCall call, StepOptions options, JsonSerializerOptions json)
 {
     public const string TaskId = "swim-step";
 
-    /// <summary>The member of the input that has the values of the undo and the limits. A replay does not compare it.</summary>
+    /// <summary>
+    /// The member of the input that holds the values for the compensation and the limit keys. A replay doesn't compare it.
+    /// </summary>
     public const string Extra = "swim-extra";
 
-    /// <summary>The member of the input that a flow is given.</summary>
+    /// <summary>The member of the input that holds a typed flow's own input.</summary>
     public const string FlowInput = "input";
 
     private const string Output = $"$OUTPUT[{TaskId}]";
@@ -134,7 +139,7 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
     private Wire.Members MoveMembers(Wire.Members map) =>
         new(map.ByName.ToDictionary(static one => one.Key, one => MoveToInput(one.Value)));
 
-    // Replaces each constant part by a reference to the input.
+    // Replaces each constant part of the value with a reference to the input, and adds the constant there.
     private Wire MoveToInput(Wire value) => value switch
     {
         _ when IsConstant(value) => AddExtra(ValueOf(value)),

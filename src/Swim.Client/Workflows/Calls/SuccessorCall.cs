@@ -7,10 +7,16 @@ using DecisionCommand = Swim.V1.DecisionCommand;
 
 namespace Swim.Client.Workflows.Calls;
 
-/// <summary>A call of <c>ContinueAs</c>, whose arguments have not been evaluated yet.</summary>
+/// <summary>
+/// Holds a workflow method's call of <c>ContinueAs</c> until the method returns. Only then are its arguments evaluated, to describe the
+/// successor, which is the run that continues the workflow.
+/// </summary>
 internal sealed record SuccessorCall(LambdaExpression Lambda, SourceLine Source)
 {
-    /// <summary>Evaluates the arguments. The node adds the settings that the new run inherits to the document.</summary>
+    /// <summary>
+    /// Evaluates the arguments, and returns the command and the successor's document. The node adds the inherited settings to that
+    /// document.
+    /// </summary>
     /// <exception cref="ArgumentException">The lambda doesn't call a workflow method.</exception>
     public (DecisionCommand Command, string Document) Write(CallReader calls)
     {

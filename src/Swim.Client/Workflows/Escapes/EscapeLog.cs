@@ -3,6 +3,10 @@ using Swim.Client.Workflows.Replay;
 
 namespace Swim.Client.Workflows.Escapes;
 
+/// <summary>
+/// Defines the warnings about escapes and similar mistakes. An escape is workflow method code that leaves its deterministic scheduler, such
+/// as through the thread pool or a system timer.
+/// </summary>
 internal static partial class EscapeLog
 {
     [LoggerMessage(2110, LogLevel.Warning, "A task in workflow {WorkflowId} threw an exception that the method has not observed. "

@@ -3,7 +3,12 @@ using Swim.Client.Workflows.Replay;
 
 namespace Swim.Client.Workflows.Escapes;
 
-/// <summary>Watches what the code of one instance leaves behind: thread pool work, system timers and faulted tasks.</summary>
+/// <summary>
+/// Detects escapes in one instance of a workflow method. An escape is code that leaves the method's deterministic scheduler, so that a
+/// replay could take another path. This class watches thread pool work, system timers and unobserved exceptions, and either blocks the run
+/// or logs a warning.
+/// </summary>
+/// <remarks>A blocked run keeps its state, and waits for corrected code. See docs/internals/workflow-methods.md.</remarks>
 internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
 {
     private static readonly TimeSpan InputHoldTimeout = TimeSpan.FromSeconds(1);
@@ -18,7 +23,7 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
 
     static EscapeMonitor() => AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) => OnFirstChance(thrown?.Exception);
 
-    /// <summary>The monitor of the workflow code that this thread is running, or null.</summary>
+    /// <summary>Gets or sets the monitor of the workflow code that this thread is running, or null.</summary>
     [field: ThreadStatic]
     public static EscapeMonitor? Current { get; set; }
 
@@ -43,11 +48,14 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     public void CheckTimers(DateTimeOffset previousDecision)
     {
         if (_timers?.FindOverdue(run.Now) is { } after) run.Scheduler.Block(Blockage.SystemTimer(after));
-        // Nothing shows whether the code still polls a timer that has no listeners, so that is only a warning.
+        // A timer without listeners only gets a warning, because nothing shows whether the code still polls it.
         else _unreportedTimer ??= _timers?.FindDueBetween(previousDecision, run.Now);
     }
 
-    /// <summary>Waits for the work that the code has queued. If that work escapes, the run is blocked when this returns.</summary>
+    /// <summary>
+    /// Checks the timers that the code has just armed, and waits for the work that it has queued. If that work calls back into the
+    /// workflow, the run is blocked by the time this method returns.
+    /// </summary>
     public void Settle()
     {
         if (_timers?.Resolve() is var (armed, fired) && !run.Steps.Draft.IsReplay)
@@ -60,8 +68,8 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     }
 
     /// <summary>
-    /// Holds all queued work until the replay is over. Work whose race the journal has decided then has no effect, whereas work that the
-    /// method still waits for calls back and blocks the run.
+    /// Runs a replay, and holds all thread pool work that it queues until the replay is over. Work that lost a race according to the
+    /// journal then has no effect. Work that the method still waits for calls back, and blocks the run.
     /// </summary>
     public void HoldWorkDuring(Action replay)
     {
@@ -82,7 +90,9 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
         if (run.Scheduler.Blockage is null) Log(() => EscapeLog.StoredEscape(log, run.Key.WorkflowId));
     }
 
-    /// <summary>The instance may have ended or left the cache, in which case only the log can reveal the escape.</summary>
+    /// <summary>
+    /// Logs an escape that happens between decisions. The instance may have finished or left the cache, so only the log can reveal it.
+    /// </summary>
     public void OnLateEscape() => ThreadPool.UnsafeQueueUserWorkItem(
         _ => Log(() => EscapeLog.LateEscape(log, run.Key.WorkflowId, run.Scheduler.LastSeen)), null);
 

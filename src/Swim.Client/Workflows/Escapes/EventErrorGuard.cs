@@ -5,9 +5,9 @@ using System.Runtime.ExceptionServices;
 namespace Swim.Client.Workflows.Escapes;
 
 /// <summary>
-/// Keeps runtime events from aborting the process when the heap is full. An event source catches a failure to raise an event, but then
-/// allocates an error message, and nothing in the thread pool catches that second failure. So after an
-/// <see cref="OutOfMemoryException"/>, a thread reports no such errors until it has raised an event again.
+/// Keeps the runtime events that <c>RuntimeEventListener</c> enables from aborting the process when the heap is full. An event source
+/// catches a failure to raise an event, but then allocates an error message, and nothing in the thread pool catches that second failure. So
+/// after an <see cref="OutOfMemoryException"/>, a thread reports no such errors until it has raised an event again.
 /// </summary>
 /// <remarks>This sets the runtime's private flag against recursive reports. On a runtime without it, the guard does nothing.</remarks>
 internal static class EventErrorGuard
@@ -18,7 +18,9 @@ internal static class EventErrorGuard
     private static readonly object Gate = new();
     private static readonly bool IsInstalled = TryInstall();
 
-    /// <summary>Lets this thread report errors again. The first call also allocates its flag, while there is room.</summary>
+    /// <summary>
+    /// Lets this thread report errors again. The first call also allocates the thread's flag, while there is free memory.
+    /// </summary>
     public static void OnEventRaised()
     {
         if (IsInstalled) ReportDepth(null) &= unchecked((byte)~Suppressed);

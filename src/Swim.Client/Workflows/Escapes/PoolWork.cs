@@ -3,16 +3,20 @@ using System.Collections.Concurrent;
 namespace Swim.Client.Workflows.Escapes;
 
 /// <summary>
-/// Tracks the thread pool work that workflow code queues while it handles one input. Queuing work is not an escape in itself: the code may
-/// just have woken a background logger. So the work is held until the code is idle, and then the workflow waits for it. If the work calls
-/// back into the workflow, the scheduler notices that before the decision is stored, however busy the pool is.
+/// Tracks the thread pool work that a workflow method queues while it handles one input, to detect code that escapes from its deterministic
+/// scheduler. Queuing work isn't an escape in itself, because the code may just have woken a background logger. So the work is held until
+/// the code is idle, and then the workflow waits for it.
 /// </summary>
+/// <remarks>
+/// If the work calls back into the workflow, the scheduler therefore notices that before the decision is stored, however busy the pool is.
+/// </remarks>
 internal sealed class PoolWork(TimeSpan holdTimeout)
 {
     // The pool resets a thread's name after each work item. That is its only public sign that an item has finished.
     private const string BusyThreadName = "Swim tracked work";
 
-    // The application's own work may run or spawn more work forever, and a task that was inlined is never dequeued.
+    // These limits bound the wait, because the application's work may run or spawn more work forever, and an inlined task is never
+    // dequeued.
     private const int PollsMax = 1_000;
     private const int DepthMax = 8;
     private const int ItemsMax = 10_000;
@@ -36,12 +40,16 @@ internal sealed class PoolWork(TimeSpan holdTimeout)
         }
     }
 
+    /// <summary>Tracks a new work item if workflow code has queued it, or if a tracked item has.</summary>
     public static void OnQueued(long id, PoolWork? ofWorkflow)
     {
         if (ofWorkflow is not null) ofWorkflow.Add(id, 0);
         else if (_running is { Depth: < DepthMax, IsFinished: false } parent) parent.Owner.Add(id, parent.Depth + 1);
     }
 
+    /// <summary>
+    /// Runs on a pool thread just before it executes a work item. If the item is tracked, this blocks until the work is released.
+    /// </summary>
     public static void OnDequeued(long id)
     {
         _running?.Finish();

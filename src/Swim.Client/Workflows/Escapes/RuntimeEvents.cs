@@ -3,8 +3,9 @@ using System.Diagnostics.Tracing;
 namespace Swim.Client.Workflows.Escapes;
 
 /// <summary>
-/// Listens for thread pool work and timers. The runtime raises these events synchronously on the thread that causes them, which lets us
-/// attribute them to a workflow. They are raised for the whole process, so listening starts only when a workflow method first runs.
+/// Listens to the runtime's events for thread pool work and timers, so that <c>EscapeMonitor</c> can detect workflow code that uses them.
+/// The runtime raises these events synchronously on the thread that causes them, which identifies the workflow. They add a cost to the
+/// whole process, so listening starts only when a workflow method first runs.
 /// </summary>
 internal sealed class RuntimeEvents : EventListener
 {

@@ -3,8 +3,8 @@ using System.Reflection;
 namespace Swim.Client.Workflows.Escapes;
 
 /// <summary>
-/// Reads state of timers and tasks that has no public API, and never changes it. If a future runtime lacks one of these members, the
-/// answer is the one that neither blocks a run nor logs anything.
+/// Reads private state of the runtime's timers and tasks by reflection, to detect nondeterministic code in workflow methods. It never
+/// changes that state. If a future runtime lacks one of these members, the result is the one that neither blocks a run nor logs anything.
 /// </summary>
 internal static class RuntimeInternals
 {
@@ -34,7 +34,9 @@ internal static class RuntimeInternals
         return found;
     }
 
-    /// <summary>True for a callback timer that code in this context only rescheduled, such as the flush timer of a logger.</summary>
+    /// <summary>
+    /// Returns true for a callback timer that the code in this context only rescheduled, such as the flush timer of a logger.
+    /// </summary>
     public static bool WasCreatedElsewhere(object timer, ExecutionContext? context) =>
         Read(timer, "_state") is not (Task or CancellationTokenSource) and var state
         && state?.GetType().DeclaringType != typeof(PeriodicTimer)

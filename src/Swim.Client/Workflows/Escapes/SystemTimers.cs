@@ -3,24 +3,28 @@ using Swim.Client.Workflows.Replay;
 namespace Swim.Client.Workflows.Escapes;
 
 /// <summary>
-/// Tracks the system timers that workflow code has armed. A replay restarts such a timer, so it can lose a race that it should have won.
-/// Comparing its due time with the workflow's clock reveals that in any process.
+/// Tracks the system timers, such as that of <c>Task.Delay</c>, that a workflow method has armed. A replay restarts such a timer, so it can
+/// lose a race that it should have won. Comparing the timer's due time with the workflow's clock reveals that in any process.
 /// </summary>
 internal sealed class SystemTimers
 {
     private const int TimersMax = 1_000;
 
+    /// <summary>The timers that were armed since the last <c>Resolve</c>, by the hash code that the runtime's event reports.</summary>
     private readonly Dictionary<long, Entry> _new = [];
     private readonly List<(object Timer, Entry Entry)> _pending = [];
 
     public void Add(long id, TimeSpan delay, DateTimeOffset now, SourceLine after)
     {
-        // Libraries wake their own timers with a delay of zero, so it means nothing that such a timer has fired.
+        // Libraries wake their own timers with a delay of zero, so the firing of such a timer is ignored.
         var dueTickCount = delay == TimeSpan.Zero ? long.MaxValue : Environment.TickCount64 + (long)delay.TotalMilliseconds;
         if (_new.Count < TimersMax) _new[id] = new Entry(now + delay, dueTickCount, after, ExecutionContext.Capture());
     }
 
-    /// <summary>Looks up the timers that were added. Returns the locations of one that is armed, and of one that may have fired.</summary>
+    /// <summary>
+    /// Finds the runtime's objects for the newly armed timers. Returns the source location of a timer that is still armed, and of a timer
+    /// that may already have fired.
+    /// </summary>
     public (SourceLine? Armed, SourceLine? Fired) Resolve()
     {
         if (_new.Count == 0) return default;

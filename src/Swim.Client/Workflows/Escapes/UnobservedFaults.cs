@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Client.Workflows.Escapes;
 
 /// <summary>
-/// Logs the exceptions of tasks that a run does not await. Tasks that the scheduler has seen are checked after each decision. Others, such
-/// as an async method that throws before its first await, are reported when they are garbage collected.
+/// Logs the exceptions of tasks that a workflow method doesn't await. Tasks that its scheduler has run are checked after each decision.
+/// Others, such as an async method that throws before its first await, are reported when they are garbage collected.
 /// </summary>
 internal sealed class UnobservedFaults(ILogger log, string workflowId)
 {
@@ -30,7 +30,10 @@ internal sealed class UnobservedFaults(ILogger log, string workflowId)
         if (_faulted.Count < TasksMax) _faulted.Add((task, _wasStepFailure));
     }
 
-    /// <summary>A failed step is routinely awaited later, as in a fan-out, so it is reported only when the run cannot continue.</summary>
+    /// <summary>
+    /// Logs the unobserved exceptions. A failed step is often awaited later, as in a fan-out, so it is logged only if the run can't
+    /// continue.
+    /// </summary>
     public void Report(bool isReplay, bool isLast)
     {
         _faulted.RemoveAll(static one => !RuntimeInternals.IsUnobserved(one.Task));

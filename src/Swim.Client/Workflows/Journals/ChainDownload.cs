@@ -5,18 +5,20 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 namespace Swim.Client.Workflows.Journals;
 
 /// <summary>
-/// Reads the journals of listed runs. A run may continue after it was listed, so its successor is read too. Otherwise a busy entity
-/// could escape a check. This class is thread-safe.
+/// Downloads the journals of open runs, so that <c>SwimReplay</c> can check them against new code. A run may continue as a new run after it
+/// was listed, so its successor is downloaded too. Otherwise, a busy entity could escape the check. This class is thread-safe.
 /// </summary>
 internal sealed class ChainDownload(SwimClient client, string @namespace, IEnumerable<string> listed)
 {
     private readonly ConcurrentDictionary<string, bool> _known = new(listed.Distinct().Select(static id => KeyValuePair.Create(id, true)));
 
-    /// <summary>The number of successors to read for one run, because an entity may continue faster than they can be read.</summary>
+    /// <summary>
+    /// Gets the maximum number of successors to read for one run, because an entity may continue faster than they can be read.
+    /// </summary>
     public int SuccessorsMax { get; init; } = 8;
 
     /// <summary>Returns the journal of a run, followed by those of its successors that are neither listed nor read already.</summary>
-    /// <exception cref="SwimException">As <c>GetJournal</c> in workers.proto says, or no server answered.</exception>
+    /// <exception cref="SwimException">The node rejected <c>GetJournal</c> (see workers.proto), or no server responded.</exception>
     public async Task<List<JournalFile>> ReadAsync(string workflowId, CancellationToken cancel)
     {
         List<JournalFile> journals = [await JournalDownload.ReadAsync(client, @namespace, workflowId, cancel).ConfigureAwait(false)];

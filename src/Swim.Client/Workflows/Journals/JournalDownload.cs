@@ -3,10 +3,12 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Client.Workflows.Journals;
 
-/// <summary>Reads the whole journal of a run from a cluster.</summary>
+/// <summary>
+/// Downloads the whole journal of a workflow method's run, page by page, for the <c>swim journal</c> command and for replay tests.
+/// </summary>
 internal static class JournalDownload
 {
-    /// <exception cref="SwimException">As <c>GetJournal</c> in workers.proto says, or no server answered.</exception>
+    /// <exception cref="SwimException">The node rejected <c>GetJournal</c> (see workers.proto), or no server responded.</exception>
     public static async Task<JournalFile> ReadAsync(SwimClient client, string @namespace, string workflowId, CancellationToken cancel)
     {
         var journal = new JournalFile { SwimJournal = JournalText.FirstFormat };
@@ -19,6 +21,8 @@ internal static class JournalDownload
             journal.Run ??= answer.Run;
             if (answer.Page.FromStart) journal.Decisions.Clear();
             journal.Decisions.AddRange(answer.Page.Decisions);
+
+            // The file gets the newest format only if it needs it, so that older packages can read the others.
             if (answer.Page.Decisions.SelectMany(static one => one.Commands).Any(static one => one.Kind is Kind.Reply or Kind.Continue))
                 journal.SwimJournal = JournalText.Format;
             if (!answer.Page.More) return journal;

@@ -7,18 +7,25 @@ using Swim.V1;
 
 namespace Swim.Client.Workflows.Journals;
 
-/// <summary>Writes and reads the text of a journal file.</summary>
+/// <summary>
+/// Converts between a <c>JournalFile</c> and its JSON text. The <c>swim journal</c> command writes such files, and <c>SwimReplay</c> reads
+/// them to test new code against stored runs.
+/// </summary>
 internal static class JournalText
 {
     public const int FirstFormat = 1;
+
+    /// <summary>The format that adds the <c>Pending</c> section, which holds stored values that aren't in the journal.</summary>
     public const int FormatWithPending = 2;
+
+    /// <summary>The newest format, which adds the <c>Reply</c> and <c>Continue</c> commands.</summary>
     public const int Format = 3;
 
     private const string FormatField = "swim_journal";
     private const string WriteAgain = "Write it with 'swim journal ID'.";
     private const int QuoteLengthMax = 200;
 
-    /// <summary>Returns only ASCII, since PowerShell decodes what a program prints by the console's code page.</summary>
+    /// <summary>Returns the text in pure ASCII, because PowerShell decodes a program's output with the console's code page.</summary>
     public static string Write(JournalFile journal, bool isIndented)
     {
         var settings = JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true);
@@ -33,7 +40,7 @@ internal static class JournalText
         return text.ToString();
     }
 
-    /// <exception cref="InvalidDataException">The text is no journal. The message begins with <paramref name="name"/>.</exception>
+    /// <exception cref="InvalidDataException">The text isn't a valid journal. The message begins with <paramref name="name"/>.</exception>
     public static JournalFile Read(string text, string name)
     {
         if (string.IsNullOrWhiteSpace(text)) throw new InvalidDataException($"{name} is empty. {WriteAgain}");

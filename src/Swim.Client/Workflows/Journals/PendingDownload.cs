@@ -8,7 +8,11 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Workflows.Journals;
 
-/// <summary>Reads what a run has stored outside its journal. It uses only calls that every node with workflow methods has.</summary>
+/// <summary>
+/// Downloads the values that a run has stored outside its journal: compensations, unreceived results and signals, and the arguments of a
+/// run that hasn't started. Replay tests check that new code can read them. This class uses only calls that every node with workflow
+/// methods supports.
+/// </summary>
 internal sealed class PendingDownload(SwimClient client, JournalFile journal, CancellationToken cancel)
 {
     private const int PageSize = 1_000;
@@ -18,7 +22,7 @@ internal sealed class PendingDownload(SwimClient client, JournalFile journal, Ca
     private readonly string _id = journal.Run.WorkflowId;
     private readonly PendingWork _pending = journal.Pending ?? new();
 
-    /// <summary>Adds it to the journal. If there is nothing to add, the journal keeps the format that older packages read.</summary>
+    /// <summary>Adds the values to the journal. If there are none, the journal keeps the format that older packages read.</summary>
     public async Task<JournalFile> AddAsync()
     {
         var run = await client.GetAsync(_id, _namespace, cancel: cancel).ConfigureAwait(false);
@@ -43,7 +47,7 @@ internal sealed class PendingDownload(SwimClient client, JournalFile journal, Ca
 
     private async Task ReadStepsAsync()
     {
-        // The run may have continued since its journal was read.
+        // Only the calls in this journal are read, because the run may have made more since the journal was downloaded.
         var calls = journal.Decisions.SelectMany(static decision => decision.Commands)
             .Where(static command => command.Kind == DecisionCommand.Types.Kind.Call).Select(static command => command.Step).ToHashSet();
         if (calls.Count == 0) return;
@@ -71,7 +75,7 @@ internal sealed class PendingDownload(SwimClient client, JournalFile journal, Ca
         var child = step.ChildId;
         if (step.Kind == WorkflowStepKind.Flow)
         {
-            // The list names the flow itself. The compensation of the call is in the workflow around it.
+            // The step's `ChildId` is the flow itself. The call's compensation is in the workflow that wraps the flow.
             var flow = await OrNullAsync(client.GetAsync(child, _namespace, cancel: cancel)).ConfigureAwait(false);
             if (flow is not null && flow.ParentId != _id) child = flow.ParentId;
         }

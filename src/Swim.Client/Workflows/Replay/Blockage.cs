@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Says why a run cannot go on with this code, where that is, and what to do about it.</summary>
+/// <summary>
+/// Explains why a run of a workflow method is blocked, with an error code, the source location and advice. A blocked run doesn't fail. It
+/// keeps its state and is retried, so it continues when corrected code is deployed. Each factory method covers one cause.
+/// </summary>
 internal sealed record Blockage(string Code, string Message, Exception? Cause = null)
 {
     public const string UnreadableCode = "UNREADABLE_VALUE";
@@ -17,7 +20,7 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
 
     private const int QuoteLengthMax = 600;
 
-    /// <summary>True if another path through the code might fit the journal.</summary>
+    /// <summary>Gets whether another path through the code, with other results of <c>Since</c>, might match the journal.</summary>
     public bool MayBeOfWrongPath => Code is not (Stuck or Escaped);
 
     public bool IsStuck => Code == Stuck;

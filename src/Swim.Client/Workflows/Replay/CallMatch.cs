@@ -3,10 +3,13 @@ using Swim.V1;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Pairs the calls of one tool with the stored ones of the same decision, by their arguments and in any order.</summary>
+/// <summary>
+/// Pairs the calls that a replay makes to one handler with the calls that the same decision stored in the journal. Calls are matched by
+/// their arguments, in any order, so that reordering parallel calls doesn't break a replay.
+/// </summary>
 internal static class CallMatch
 {
-    /// <summary>Gives each call its stored number. Returns what is left on both sides.</summary>
+    /// <summary>Assigns each matched call its stored step number. Returns the unmatched calls of both sides.</summary>
     public static (List<Step> Made, List<DecisionCommand> Stored) Bind(List<Step> made, List<DecisionCommand> stored)
     {
         if (made is [var only] && stored is [var same] && only.InputJson == same.Json)
@@ -17,7 +20,7 @@ internal static class CallMatch
 
         var calls = made.ConvertAll(static step => new Made(step, JsonMatch.Parse(step.InputJson)));
         var commands = stored.ConvertAll(static command => new Stored(command, JsonMatch.Parse(command.Json)));
-        // Closer matches go first, or a call that accepts much would take the partner of another.
+        // Exact matches are paired first. Otherwise, a call that matches loosely could take the partner of another.
         Pair(calls, commands, JsonMatch.HashOf);
         if (calls.Count == 0 && commands.Count == 0) return ([], []);
         Pair(calls, commands, HashOfSharedValues(calls, commands));
@@ -34,7 +37,8 @@ internal static class CallMatch
 
     private static bool Fits(Made call, Stored stored) => JsonMatch.Difference(call.Arguments, stored.Arguments) is null;
 
-    // Calls that fit agree in the values that all calls have. Hashing those saves comparing each call with each stored one.
+    // Returns a hash function over the JSON paths that all calls have. Matching calls agree on those, so hashing avoids comparing every
+    // pair.
     private static Func<JsonElement, int> HashOfSharedValues(List<Made> calls, List<Stored> commands)
     {
         var all = calls.Select(static one => one.Arguments).Concat(commands.Select(static one => one.Arguments));
@@ -44,7 +48,7 @@ internal static class CallMatch
             .Aggregate(0, static (sum, value) => sum + value.GetHashCode());
     }
 
-    // Each call takes the first stored one with its hash that fits. Both then leave their lists.
+    // Pairs each call with the first stored call that has its hash and matches. Both are removed from their lists.
     private static void Pair(List<Made> calls, List<Stored> commands, Func<JsonElement, int> hashOf)
     {
         var byHash = commands.GroupBy(one => hashOf(one.Arguments))

@@ -1,10 +1,13 @@
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>One call of <c>WaitUntilAsync</c>. A poll has a timeout of zero, and handles every signal that is already stored.</summary>
+/// <summary>
+/// Represents one pending call of <c>WorkflowContext.WaitUntilAsync</c> in the <c>SignalLoop</c>. A poll has a timeout of zero, and handles
+/// every signal that is already stored.
+/// </summary>
 internal sealed record Condition(Func<bool> IsMet, DateTimeOffset? Deadline, bool IsPoll, SourceLine Source, CancellationToken Cancel)
 {
     public TaskCompletionSource<bool> End { get; } = new();
 
-    /// <summary>The caller's context, so that handlers see the method's <c>AsyncLocal</c> values.</summary>
+    /// <summary>Gets the caller's execution context, so that signal handlers see the method's <c>AsyncLocal</c> values.</summary>
     public ExecutionContext? Context { get; } = ExecutionContext.Capture();
 }

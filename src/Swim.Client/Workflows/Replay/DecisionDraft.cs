@@ -4,10 +4,13 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Collects what the method does in one decision. A replay is compared with the journal, and anything else is answered.</summary>
+/// <summary>
+/// Collects what a workflow method does in one decision, which is one resumption of the method until it waits again. For a new decision, it
+/// builds the commands to send to the node. For a replay, it only records the steps, to compare them with the journal.
+/// </summary>
 internal sealed class DecisionDraft(bool isReplay)
 {
-    // This covers the numbers and the framing of a command, in the node's form too.
+    // An estimate of each command's overhead for numbers and framing, which also covers the node's encoding.
     private const int CommandBytes = 24;
 
     private readonly Dictionary<string, int> _documents = [];
@@ -21,14 +24,15 @@ internal sealed class DecisionDraft(bool isReplay)
 
     public List<Step> Cancelled { get; } = [];
 
-    /// <summary>How many steps did not begin because the run is cancelled.</summary>
+    /// <summary>Gets or sets the number of steps that didn't start because the run is cancelled.</summary>
     public int Refused { get; set; }
 
     public string? StatusJson { get; set; }
 
+    /// <summary>Gets or sets the command that finishes the run, or null if the run continues.</summary>
     public DecisionCommand? End { get; set; }
 
-    /// <summary>The run that the method continues as. It counts only if <see cref="End"/> is a return.</summary>
+    /// <summary>Gets or sets the run that the method continues as. It counts only if <see cref="End"/> is a return.</summary>
     public (DecisionCommand Command, string Document)? Successor { get; set; }
 
     public bool IsTooLarge => _bytes > RunLimits.DecisionBytesMax;
@@ -51,7 +55,10 @@ internal sealed class DecisionDraft(bool isReplay)
         if (step.IsApproval is { } isApproval) _answer.Commands[^1].Approval = isApproval;
     }
 
-    /// <summary>Marks the call that was just opened. An older node rejects an unknown command, but would ignore a field.</summary>
+    /// <summary>
+    /// Sets <c>WaitForStop</c> for the call that was just opened. It is a separate command, because an older node rejects an unknown
+    /// command but would ignore a field.
+    /// </summary>
     public void WaitForStop(Step call)
     {
         if (!isReplay) Add(new DecisionCommand { Kind = Kind.WaitForStop, Step = call.Number, Source = call.Source.ToString() });
@@ -63,7 +70,7 @@ internal sealed class DecisionDraft(bool isReplay)
         if (!isReplay) Add(new DecisionCommand { Kind = Kind.Cancel, Step = step.Number });
     }
 
-    /// <summary>Replies to the signal of a wait, with the JSON or the error of <paramref name="outcome"/>.</summary>
+    /// <summary>Adds a reply to the request that a wait has received, with the JSON or the error of <paramref name="outcome"/>.</summary>
     public void Reply(Step wait, DecisionCommand outcome)
     {
         if (isReplay) return;

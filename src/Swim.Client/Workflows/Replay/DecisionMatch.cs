@@ -3,17 +3,20 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Compares what the code does in a replay with a stored decision. Its texts name no values, which may be confidential.</summary>
+/// <summary>
+/// Checks that replayed code does what a stored decision did: that it starts and cancels the same steps, and finishes in the same way. Its
+/// messages never contain values, which may be confidential.
+/// </summary>
 internal static class DecisionMatch
 {
     private const int PathLengthMax = 200;
 
-    /// <summary>Gives the steps their stored numbers. Returns the first difference, or null.</summary>
+    /// <summary>Assigns the replayed steps their stored numbers. Returns a description of the first difference, or null.</summary>
     public static string? Bind(DecisionDraft made, Decision stored) => BindSteps(made.Opened, stored.Commands, stored.TimeUnixMs)
         ?? CompareCancels(made.Cancelled, stored.Commands)
         ?? CompareEnds(made, stored.Commands);
 
-    /// <summary>Returns a delay whose stored partner has another deadline, or null. The steps have their stored numbers.</summary>
+    /// <summary>Returns a replayed delay whose stored deadline is different, or null. <c>Bind</c> must have been called first.</summary>
     public static Step? FindChangedDelay(DecisionDraft made, Decision stored)
     {
         if (made.Opened.FindAll(static step => step.Name.Length == 0) is not [_, ..] delays) return null;
@@ -21,7 +24,7 @@ internal static class DecisionMatch
         return delays.Find(delay => !deadlines.Contains((delay.Number, Clamp(delay.DeadlineMs, stored.TimeUnixMs))));
     }
 
-    // Journals from before 0.6 have the decision's time in place of a deadline that had passed.
+    // Raises a past deadline to the decision's time, because that is how journals from before version 0.6 stored it.
     private static long Clamp(long deadlineMs, long nowMs) => deadlineMs == 0 ? 0 : Math.Max(deadlineMs, nowMs);
 
     private static string? BindSteps(List<Step> opened, IList<DecisionCommand> commands, long nowMs)
@@ -48,7 +51,7 @@ internal static class DecisionMatch
         (bool IsCall, string Name) KeyOf(bool isCall, string name) => (isCall, isCall ? names.GetValueOrDefault(name, name) : name);
     }
 
-    // Maps all names of a handler to one of them.
+    // Maps all names of a handler, including its aliases, to a single name.
     private static Dictionary<string, string> NamesOfAliases(List<Step> opened)
     {
         var names = new Dictionary<string, string>();
@@ -61,7 +64,8 @@ internal static class DecisionMatch
         return names;
     }
 
-    // Either the order of delays may change, or their lengths.
+    // Pairs waits by deadline if both sides have the same deadlines, and otherwise by order. So code may change either the order of delays
+    // or their durations.
     private static (List<Step> Made, List<DecisionCommand> Stored) BindWaits(List<Step> made, List<DecisionCommand> stored, long nowMs)
     {
         var earliestMs = stored.Exists(one => one.DeadlineUnixMs > 0 && one.DeadlineUnixMs < nowMs) ? 0 : nowMs;

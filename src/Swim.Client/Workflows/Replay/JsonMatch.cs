@@ -4,14 +4,17 @@ using Swim.Client.Workflows.Calls;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Compares what the code has written with what a node has stored, which may order members and spell values otherwise.</summary>
+/// <summary>
+/// Compares the JSON that replayed code writes with the JSON in the journal. It tolerates a node's different member order and number
+/// formats, and members that were added to or removed from a type.
+/// </summary>
 internal static class JsonMatch
 {
     private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
 
     public static JsonElement Parse(string json) => JsonElement.Parse(json.Length > 0 ? json : "null", AnyDepth);
 
-    /// <summary>Returns a number that is the same for equal values with the same members, within this process.</summary>
+    /// <summary>Returns a hash that is the same, within this process, for equal values with the same members.</summary>
     public static int HashOf(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => MembersOf(value).Aggregate(1, static (sum, one) => sum + HashCode.Combine(one.Name, HashOf(one.Value))),
@@ -21,7 +24,7 @@ internal static class JsonMatch
         var kind => (int)kind,
     };
 
-    /// <summary>Returns the path and the hash of each text, number and literal in a value.</summary>
+    /// <summary>Returns the path and the hash of each string, number and literal in a value.</summary>
     public static IEnumerable<(string Path, int Hash)> ValuesOf(JsonElement value, string path = "") => value.ValueKind switch
     {
         JsonValueKind.Object => MembersOf(value).SelectMany(member => ValuesOf(member.Value, $"{path}.{member.Name}")),
@@ -30,7 +33,7 @@ internal static class JsonMatch
     };
 
     /// <summary>
-    /// Returns the path of the first difference, such as <c>.lines[2].price</c>, or null. Members that only one side has do not count.
+    /// Returns the path of the first difference, such as <c>.lines[2].price</c>, or null. Members that only one side has are ignored.
     /// </summary>
     public static string? Difference(JsonElement made, JsonElement stored) => (made.ValueKind, stored.ValueKind) switch
     {
@@ -62,7 +65,7 @@ internal static class JsonMatch
         var others = new Dictionary<string, JsonElement>();
         foreach (var member in MembersOf(stored)) others[member.Name] = member.Value;
 
-        // Objects without a common member are dictionaries with other keys, and no two versions of one type.
+        // Objects with no member in common differ. They are dictionaries with different keys, not two versions of one type.
         if (others.Count > 0 && MembersOf(made).Any() && !MembersOf(made).Any(member => others.ContainsKey(member.Name))) return "";
         foreach (var member in MembersOf(made))
         {

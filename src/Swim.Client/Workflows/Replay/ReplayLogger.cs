@@ -2,10 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Writes to the log of the attempt that makes the current decision, and nowhere during a replay.</summary>
+/// <summary>
+/// Implements <c>WorkflowContext.Logger</c>. It writes to the log of the attempt that makes the current decision, and writes nothing during
+/// a replay, so that entries aren't repeated.
+/// </summary>
 internal sealed class ReplayLogger(WorkflowInstance run, ILogger log) : ILogger
 {
-    // A scope of the method outlasts the attempt in which it began, so it is kept here and begun anew for each line.
+    // A scope that the method begins outlives the attempt, so scopes are kept here and begun again for each entry.
     private readonly AsyncLocal<Scope?> _scope = new();
 
     private bool IsSilent => run.Steps.Draft.IsReplay || run.Scheduler.IsHalted;
@@ -31,7 +34,7 @@ internal sealed class ReplayLogger(WorkflowInstance run, ILogger log) : ILogger
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // The method must not catch what a replay would not throw.
+            // Block the run instead of throwing. The method must not see an exception that a replay wouldn't throw.
             run.Scheduler.Block(Blockage.Thrown(fault, run.Scheduler.LastSeen));
         }
     }

@@ -3,10 +3,13 @@ using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Records the steps and handlers that one replay uses, so that a check knows the types of stored values.</summary>
+/// <summary>
+/// Records the steps and handlers that one replay of a workflow method uses, so that <c>SwimReplay</c> can check stored values against
+/// their types.
+/// </summary>
 internal sealed class ReplayTrace
 {
-    /// <summary>Flows with the code of the workflow method. Its value is null in a worker.</summary>
+    /// <summary>Gets the trace that flows with the workflow method's execution context. Its value is null in a worker.</summary>
     public static AsyncLocal<ReplayTrace?> Current { get; } = new();
 
     public ConcurrentQueue<Step> Steps { get; } = new();

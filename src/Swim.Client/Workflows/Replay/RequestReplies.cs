@@ -4,10 +4,16 @@ using DecisionCommand = Swim.V1.DecisionCommand;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Turns the outcome of a request's handler into its reply. A replay doesn't compare replies.</summary>
+/// <summary>
+/// Runs the handler that a workflow method has registered for a request, and turns its result or failure into the reply. A replay doesn't
+/// compare replies.
+/// </summary>
 internal sealed class RequestReplies(StepTable steps, WorkflowScheduler scheduler, ValueJson json)
 {
-    /// <summary>Runs the handler. Only a deliberate failure is caught: any other exception also leaves <c>WaitUntilAsync</c>.</summary>
+    /// <summary>
+    /// Runs the handler and adds the reply. A step failure or <c>TaskFailedException</c> becomes an error reply. Any other exception also
+    /// propagates from <c>WaitUntilAsync</c>.
+    /// </summary>
     public async Task AnswerAsync<TReply>(Step wait, Func<Task<TReply>> handler)
     {
         TReply reply;
@@ -22,7 +28,8 @@ internal sealed class RequestReplies(StepTable steps, WorkflowScheduler schedule
         }
         catch (Exception fault) when (fault is not OperationCanceledException || !steps.Cancelled.IsCancellationRequested)
         {
-            // If the method catches this and continues, the sender would otherwise wait until the run finishes.
+            // Reply with an error before rethrowing. If the method catches the exception and continues, the sender would otherwise wait
+            // until the run finishes.
             var message = $"The handler threw {fault.GetType().Name}. The request may have taken effect in part.";
             steps.Draft.Reply(wait, new DecisionCommand { Code = SwimErrorCodes.NoReply, Message = message });
             throw;
@@ -31,7 +38,7 @@ internal sealed class RequestReplies(StepTable steps, WorkflowScheduler schedule
         steps.Draft.Reply(wait, Write(reply, wait));
     }
 
-    // A replay writes the value too, because a getter or a query in it may change the method's state.
+    // A replay serializes the value too, because a getter or a lazy query in it may change the method's state.
     private DecisionCommand Write<TReply>(TReply reply, Step wait)
     {
         try

@@ -5,10 +5,14 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Turns the end of a workflow method into the command that ends its run.</summary>
+/// <summary>
+/// Converts the outcome of a workflow method's task into the command that finishes its run: a return, a failure or a cancellation.
+/// </summary>
 internal static class RunEnds
 {
-    /// <summary>Returns the command, or throws the method's exception if that is a bug and no outcome.</summary>
+    /// <summary>
+    /// Returns the command. Rethrows any other exception of the method, because that is a bug, which blocks the run instead of failing it.
+    /// </summary>
     public static DecisionCommand Of(Task ended, Handler method, bool isCancelled, ValueJson json)
     {
         try
@@ -28,7 +32,9 @@ internal static class RunEnds
         return new DecisionCommand { Kind = Kind.Return, Json = result is null ? "null" : json.Write(result, method.Output!) };
     }
 
-    /// <summary>Returns null for an exception that does not fail a run.</summary>
+    /// <summary>
+    /// Returns the command that fails the run for a step failure or a <c>TaskFailedException</c>, or null for any other exception.
+    /// </summary>
     public static DecisionCommand? FailureOf(Exception fault) => fault switch
     {
         StepFailedException failed => Failure(failed.Code, failed.Message, failed.Step),

@@ -1,6 +1,8 @@
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>The bounds of a run. Nodes enforce them too, but only the worker can name the line that passes one.</summary>
+/// <summary>
+/// Defines the limits on a run of a workflow method. Nodes enforce them too, but only the worker can name the source line that exceeds one.
+/// </summary>
 internal static class RunLimits
 {
     public const int StepsMax = 50_000;
@@ -10,13 +12,14 @@ internal static class RunLimits
     public const int StatusBytesMax = 32 << 10;
     public const int ReplyBytesMax = 32 << 10;
 
-    // Replays depend on these two values, so they must never change. Such a run and a full backlog fit on the smallest node.
+    // The thresholds of `WorkflowContext.IsLong`. Replays depend on them, so they must never change. A run of this size and a full backlog
+    // of signals fit on the smallest node.
     public const int StepsOfLongRun = 2_000;
     public const int ReceivedBytesOfLongRun = 2 << 20;
 
     public const int CodeLengthMax = 64;
     public const int MessageLengthMax = 1_024;
 
-    /// <summary>Shortens a text to so many characters, of at most four bytes each.</summary>
+    /// <summary>Truncates text to a number of Unicode characters, each of which takes at most four bytes.</summary>
     public static string Cut(string text, int length) => text.Length <= length ? text : string.Concat(text.EnumerateRunes().Take(length));
 }

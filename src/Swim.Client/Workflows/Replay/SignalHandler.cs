@@ -2,7 +2,10 @@ using Swim.Client.Flows;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>The handler that a workflow method has registered for one signal name.</summary>
+/// <summary>
+/// Represents the handler that a workflow method has registered with <c>WorkflowContext.On</c> for one signal name. <c>SignalLoop</c> runs
+/// it.
+/// </summary>
 internal abstract class SignalHandler(string name, SourceLine source)
 {
     public string Name => name;

@@ -1,8 +1,11 @@
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Runs a method's signal handlers, one at a time, while the method waits for conditions.</summary>
+/// <summary>
+/// Implements <c>WorkflowContext.On</c> and <c>WaitUntilAsync</c>. While a workflow method waits for a condition, this class keeps a wait
+/// open for each signal handler, and runs the handlers one at a time.
+/// </summary>
 /// <remarks>
-/// The journal shows only ordinary waits, one for each handler. The planner delivers the oldest signal among the open waits, and only one
+/// The journal shows only ordinary waits, one for each handler. The node delivers the oldest signal among the open waits, and only one
 /// signal per decision. All waits are cancelled while a handler awaits something, so later signals stay on the node in their order.
 /// Changing when waits are opened or cancelled would break the replay of stored runs.
 /// </remarks>
@@ -19,14 +22,14 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
     private readonly SortedDictionary<int, Step> _waits = [];
     private Condition? _earliest;
 
-    // Takes the place of the waits if there are no handlers.
+    // The delay that takes the place of the waits if there are no handlers.
     private Step? _timer;
     private (Step Wait, Task Task)? _running;
 
-    /// <summary>The wait whose handler has started and not finished, or null.</summary>
+    /// <summary>Gets the wait whose handler has started and not finished, or null.</summary>
     public Step? Unfinished => _running is { Task.IsCompleted: false, Wait: var wait } ? wait : null;
 
-    /// <summary>True if the method may have changed something that <see cref="Advance"/> has yet to look at.</summary>
+    /// <summary>Gets whether the method may have changed something that <see cref="Advance"/> hasn't processed yet.</summary>
     public bool HasWork { get; private set; }
 
     public void Add(SignalHandler handler)
@@ -46,10 +49,13 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
         return condition.End.Task;
     }
 
-    /// <summary>The method has been given an input.</summary>
+    /// <summary>Records that the method has received an input, which may have changed a condition.</summary>
     public void OnInput() => HasWork = _conditions.Count > 0;
 
-    /// <summary>Takes one step while the method's other code is idle. That code runs again before the next step.</summary>
+    /// <summary>
+    /// Makes one transition, such as starting a handler, while the method's other code is idle. That code runs again before the next
+    /// transition.
+    /// </summary>
     public void Advance()
     {
         HasWork = false;
@@ -105,14 +111,14 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
         var end = cause.IsCancellationRequested ? Task.FromCanceled<bool>(cause) : Evaluate(condition);
         if (end is { IsCompletedSuccessfully: true, Result: false } && !hasExpired) return false;
 
-        // The method may now wait for these signal names itself.
+        // Close the waits first, because the method may now wait for these signal names itself.
         CancelWaits();
         _conditions.RemoveAll(other => ReferenceEquals(other, condition));
         condition.End.SetFromTask(end);
         return true;
     }
 
-    // Every waiter gets the exception, because the method may have abandoned some of them.
+    // Every pending condition gets the handler's exception, because the method may have abandoned some of them.
     private void FailAll(Task handler)
     {
         CancelWaits();

@@ -4,43 +4,46 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Stands for a result that the method does not read.</summary>
+/// <summary>Stands in for the result type of a step whose result the workflow method doesn't read.</summary>
 internal readonly struct NoResult;
 
-/// <summary>A call, delay or wait that the method has begun.</summary>
+/// <summary>
+/// Represents a call, a delay or a wait for a signal that a workflow method has started. The method awaits the step's task, which
+/// <c>StepTable</c> completes when the node delivers the step's outcome.
+/// </summary>
 internal abstract class Step
 {
     protected Step() => ReplayTrace.Current.Value?.Steps.Enqueue(this);
 
-    /// <summary>The tool or the event. It is empty for a delay.</summary>
+    /// <summary>Gets the name of the called tool or the awaited signal. It is empty for a delay.</summary>
     public required string Name { get; init; }
 
     public required SourceLine Source { get; init; }
 
-    /// <summary>Its place among the steps that this instance has begun, from 1.</summary>
+    /// <summary>Gets or sets the step's position among the steps that this instance has started, from 1.</summary>
     public int Order { get; set; }
 
-    /// <summary>Its number in the journal, which differs from <see cref="Order"/> if the code has changed.</summary>
+    /// <summary>Gets or sets the step's number in the journal, which can differ from <see cref="Order"/> if the code has changed.</summary>
     public int Number { get; set; }
 
-    /// <summary>The options of a call. They are null for a delay or a wait.</summary>
+    /// <summary>Gets the options of a call, or null for a delay or a wait.</summary>
     public StepOptions? Options { get; init; }
 
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
     public string InputJson { get; init; } = "";
 
-    /// <summary>Unix time, or 0 for none.</summary>
+    /// <summary>Gets the deadline in Unix milliseconds, or 0 for none.</summary>
     public long DeadlineMs { get; init; }
 
     public bool? IsApproval { get; init; }
 
-    /// <summary>True for a wait with a timeout of zero, which takes any stored signal.</summary>
+    /// <summary>Gets whether this is a wait with a timeout of zero, which receives any signal that is already stored.</summary>
     public bool IsPoll { get; init; }
 
     public bool DiscardsUnreadable { get; init; }
 
-    /// <summary>True for the wait of a request's handler. If it discards a payload, the sender gets an error.</summary>
+    /// <summary>Gets whether this is the wait of a request's handler. If it discards a payload, the sender gets an error.</summary>
     public bool IsRequest { get; init; }
 
     public CancellationTokenRegistration Cancellation { get; set; }
@@ -49,7 +52,7 @@ internal abstract class Step
 
     public bool IsWaitForEvent => !IsCall && Name.Length > 0;
 
-    /// <summary>True for a built-in or MCP tool, whose result most callers read only in part.</summary>
+    /// <summary>Gets whether this calls a built-in or MCP tool, whose result most callers read only in part.</summary>
     public bool IsOfExternalTool => IsCall && (WorkerTool.IsMcp(Name) || WorkerTool.Reserved.Contains(Name.Split(':')[0]));
 
     public abstract Type ResultType { get; }
@@ -71,7 +74,7 @@ internal abstract class Step
 /// <inheritdoc/>
 internal sealed class Step<T> : Step
 {
-    // With asynchronous continuations, Task.WhenAny would go on in the thread pool.
+    // Continuations must run synchronously. Otherwise, `Task.WhenAny` would continue on the thread pool.
     private readonly TaskCompletionSource<T> _end = new();
     private readonly WorkflowScheduler? _scheduler = TaskScheduler.Current as WorkflowScheduler;
 
@@ -102,7 +105,7 @@ internal sealed class Step<T> : Step
     public override void Fail(string code, string message)
     {
         _end.SetException(new StepFailedException(Number, Name, code, message));
-        // A method is free to ignore a step, so this is no unobserved exception.
+        // Mark the exception as observed, because a method is free to ignore a step.
         _ = Task.Exception;
     }
 

@@ -10,10 +10,15 @@ using InputKind = Swim.V1.DecisionInput.Types.Kind;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Opens, ends and cancels the steps of one instance. Misuse blocks the run, since a broad catch would hide a throw.</summary>
+/// <summary>
+/// Tracks the open steps of one workflow method instance. It starts calls, delays and waits, records them in the current
+/// <c>DecisionDraft</c>, and completes or cancels them as inputs arrive. Invalid use blocks the run instead of throwing, because a broad
+/// <c>catch</c> in the method would hide an exception.
+/// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
 internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJson json, RecentDocuments documents, StepWarnings warnings)
 {
+    /// <summary>The number of decisions in which a cancelled run may try to start steps before it is forced to finish.</summary>
     private const int RoundsOfCleanup = 100;
     private const int CleanupStepsPerBranch = 4;
 
@@ -25,6 +30,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     private int _count;
     private long _receivedBytes;
     private int _refusingDecisions;
+
+    /// <summary>The step count up to which a cancelled run may keep cleaning up, even after <c>CleanupRoundsMax</c> decisions.</summary>
     private int _lastCleanupStep;
     private int _callsWhileHalted;
     private bool _hasCancelledStep;
@@ -32,7 +39,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     public DecisionDraft Draft { get; set; } = new(isReplay: true);
 
-    /// <summary>True once the run's cancellation has stopped or rejected a step, until that throws in the method.</summary>
+    /// <summary>Gets whether the run's cancellation has stopped or rejected a step, but hasn't yet been thrown in the method.</summary>
     public bool IsCancellationUnobserved => _hasCancelledStep && !_hasThrownCancellation;
 
     public int OpenCount => _open.Count;
@@ -91,7 +98,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     }
 
     /// <summary>
-    /// Ends a step. This runs outside of the scheduler's queue, so code behind <c>ConfigureAwait(false)</c> goes on at once and is noticed.
+    /// Completes a step with its input. This runs outside the scheduler's queue, so that code after <c>ConfigureAwait(false)</c> continues
+    /// immediately and is detected.
     /// </summary>
     public void Deliver(V1.DecisionInput input, V1.Decision? stored)
     {
@@ -110,7 +118,9 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         else Succeed(step, input);
     }
 
-    /// <summary>Cancels the steps whose inputs came behind the end of the method, so that their effects do not count as seen.</summary>
+    /// <summary>
+    /// Cancels the steps whose inputs came after the method finished, so that the node doesn't count their effects as seen by the method.
+    /// </summary>
     public void DropUnread(IEnumerable<V1.DecisionInput> inputs)
     {
         foreach (var input in inputs)
@@ -132,7 +142,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     public void OnThrown(Exception exception) =>
         _hasThrownCancellation |= Cancelled.IsCancellationRequested && exception.GetBaseException() is OperationCanceledException;
 
-    /// <summary>Ends a decision. Its steps have their final numbers now, and can receive inputs.</summary>
+    /// <summary>Finishes a decision. Its steps now have their final numbers, and can receive inputs.</summary>
     public void Commit()
     {
         warnings.OnDecided(Draft, _open);
@@ -140,7 +150,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         Draft = new DecisionDraft(isReplay: true);
     }
 
-    /// <summary>A cancelled run may pass its limits by half, so that it can clean up.</summary>
+    /// <summary>Returns the limit, increased by half for a cancelled run so that it can clean up.</summary>
     public int WithReserve(int limit) => Cancelled.IsCancellationRequested ? limit + (limit / 2) : limit;
 
     public void CheckSize()
@@ -155,10 +165,11 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     public Task<T>? Refusal<T>(bool isCleanup, SourceLine at, CancellationToken cancel)
     {
         if (!scheduler.IsCalledByOwnCode()) return Never<T>();
-        // A task that never ends stops a loop which catches everything, and an exception stops one which does not await.
+        // A halted method must be stopped, so alternate. A task that never completes stops a loop that catches everything, and an exception
+        // stops a loop that doesn't await.
         if (scheduler.IsHalted) return _callsWhileHalted++ % 2 == 0 ? Never<T>() : throw new OperationCanceledException();
         scheduler.LastSeen = at;
-        // A refused step throws at once, so a method that retries by calling itself would overflow the stack.
+        // A rejected step throws immediately, so a method that retries by calling itself would overflow the stack.
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
             return Cancelled.IsCancellationRequested ? EndAsCancelled<T>() : Block<T>(Blockage.TooDeep(at));
         var cause = cancel.IsCancellationRequested || isCleanup ? cancel : Cancelled;
@@ -183,7 +194,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         return Never<T>();
     }
 
-    // A loop that catches everything has to end. But each branch of a large fan-out may be refused before and after its clean-up.
+    // Returns false once a cancelled method has tried too many steps, because a loop that catches everything must be ended. A large fan-out
+    // gets more rounds, because each branch may be rejected before and after its cleanup.
     private bool MayRefuseAgain()
     {
         if (Draft.Refused++ == 0) _refusingDecisions++;
@@ -214,7 +226,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     private bool IsDiscarded(Step wait, V1.DecisionInput signal, V1.Decision? stored)
     {
         if (stored is not null) return stored.Commands is [{ Kind: CommandKind.Cancel } first, ..] && first.Step == signal.Step;
-        // This takes a step. At the limit the run blocks instead, and an operator can still discard the signal.
+        // Discarding uses up a step. At the limit, the run is blocked instead, and an operator can still discard the signal.
         if (!wait.DiscardsUnreadable || _count >= RunLimits.StepsMax) return false;
         try
         {
@@ -232,7 +244,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         }
     }
 
-    // The journal shows a cancelled wait and a new one with the same deadline. The method keeps its task.
+    // Discards a signal. The journal shows a cancelled wait and a new one with the same deadline, but the method keeps its task.
     private void Reopen(Step wait)
     {
         _byNumber.Remove(wait.Number);

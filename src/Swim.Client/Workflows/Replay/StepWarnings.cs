@@ -3,7 +3,10 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Logs steps that don't run as the code suggests. Nothing is logged during a replay.</summary>
+/// <summary>
+/// Logs warnings about a workflow method's steps that don't run as the code suggests, such as a call that is skipped after a cancellation
+/// or is never awaited. Nothing is logged during a replay.
+/// </summary>
 internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
 {
     private HashSet<SourceLine>? _reported;
@@ -48,7 +51,8 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         + "a delay, guard the change with Since, or open runs wait for the wrong delay. If you only changed a duration, ignore this.")]
     private static partial void DelayChanged(ILogger log, string workflow, SourceLine source);
 
-    // A failure is expected to abandon calls, except for cleanup. A call that began earlier may just have lost a Task.WhenAny.
+    // Logs the calls that are still open when the run finishes. A failure is expected to abandon calls, except for cleanup calls. A call
+    // from an earlier decision gets a milder message, because it may just have lost a `Task.WhenAny`.
     private void ReportUnawaited(DecisionDraft draft, IEnumerable<Step> open, bool hasReturned)
     {
         var calls = open.Where(step => step.Options is { } options && (hasReturned || options.Cleanup)).Except(draft.Cancelled).ToHashSet();

@@ -1,17 +1,18 @@
 namespace Swim.Client.Workflows.Replay;
 
 /// <summary>
-/// Recognizes runs that took a change while it was deployed without <see cref="WorkflowContext.Since"/>. Their decisions have the same
-/// version as those of older runs, so only their steps tell them apart. Otherwise no code could continue both.
+/// Recovers runs that took a code change while it was deployed without a <see cref="WorkflowContext.Since"/> guard. Their decisions have
+/// the same version as those of older runs, so only their steps tell them apart. Without this, no version of the code could continue both
+/// kinds of run.
 /// </summary>
 internal static class UnguardedChanges
 {
-    // Each costs a replay, and a mistake is usually mended by one of the next versions.
+    // Each trial costs a replay, and a missing guard is usually added within the next few versions.
     private const int TrialsMax = 32;
 
     /// <summary>
-    /// After a mismatch, replays the run as if it had taken a change that it seemed to have passed. Returns the instance that has come
-    /// furthest, or null if <paramref name="replayAssuming"/> does.
+    /// If a replay was blocked, repeats it as if the run had taken one of the changes that it seemed to skip. Returns the instance that got
+    /// furthest, or null if <paramref name="replayAssuming"/> returns null.
     /// </summary>
     public static async Task<WorkflowInstance?> ResolveAsync(WorkflowInstance? best, Func<int[], Task<WorkflowInstance?>> replayAssuming)
     {

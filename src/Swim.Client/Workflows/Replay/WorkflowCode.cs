@@ -4,7 +4,9 @@ using Swim.Client.Values;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Inspects the compiled code of a workflow class, for facts that running it doesn't reveal.</summary>
+/// <summary>
+/// Inspects the IL of a workflow class, for facts that running it doesn't reveal, such as whether it checks tasks for cancellation.
+/// </summary>
 internal static class WorkflowCode
 {
     private const BindingFlags Declared =

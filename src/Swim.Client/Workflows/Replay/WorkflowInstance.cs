@@ -12,12 +12,17 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Workflows.Replay;
 
+/// <summary>Identifies a run of a workflow method.</summary>
 internal readonly record struct RunKey(string Namespace, string WorkflowId);
 
-/// <summary>One run of a workflow method in memory, as far as the decisions that were applied to it.</summary>
+/// <summary>
+/// Holds one run of a workflow method in a worker's memory, suspended after the last decision that was applied. A decision is one
+/// resumption of the method: the inputs that it received, and the commands that it issued. <c>WorkflowRunner</c> replays the stored
+/// decisions to rebuild an instance, and then has it make the next decision.
+/// </summary>
 internal sealed class WorkflowInstance
 {
-    // A large fan-out on a busy machine must not look like an endless loop.
+    // The extra time that a decision gets for each step, so that a large fan-out on a busy machine doesn't look like an endless loop.
     private static readonly TimeSpan StepAllowance = TimeSpan.FromMilliseconds(2);
 
     private readonly WorkflowProgram _program;
@@ -26,6 +31,8 @@ internal sealed class WorkflowInstance
     private SuccessorCall? _successor;
     private ulong _seed;
     private long _guids;
+
+    /// <summary>The timestamp from which <c>BusyTime</c> counts, or 0 while the method's code isn't running.</summary>
     private long _busySince;
     private bool _hasTakenToken;
 
@@ -54,7 +61,7 @@ internal sealed class WorkflowInstance
 
     public RunVersions Versions { get; }
 
-    /// <summary>The first replayed delay that has had another deadline in the run, or null.</summary>
+    /// <summary>Gets the first replayed delay whose stored deadline differs from the one in the code, or null.</summary>
     public Step? ChangedDelay { get; private set; }
 
     public StepTable Steps { get; }
@@ -65,28 +72,28 @@ internal sealed class WorkflowInstance
 
     public CallReader Calls { get; }
 
-    /// <summary>The ID of the last decision that was applied, or 0.</summary>
+    /// <summary>Gets the ID of the last decision that was applied, or 0.</summary>
     public ulong LastId { get; private set; }
 
     public int Decisions { get; private set; }
 
     public long JournalBytes { get; private set; }
 
-    /// <summary>How long the current decision has taken, less an allowance for its steps. Any thread may read it.</summary>
+    /// <summary>Gets how long the current decision has taken, less an allowance for its steps. Any thread may read it.</summary>
     public TimeSpan BusyTime => Volatile.Read(ref _busySince) is not 0 and var since
         ? Stopwatch.GetElapsedTime(since) - ((Steps.Draft.Opened.Count + Steps.Draft.Refused) * StepAllowance)
         : TimeSpan.Zero;
 
     public DateTimeOffset Now { get; private set; }
 
-    /// <summary>True if the instance is blocked, and the timing of thread pool work may be the reason.</summary>
+    /// <summary>Gets whether the instance is blocked, and the timing of thread pool work may be the reason.</summary>
     public bool MayBeBlockedByPoolWork => Scheduler.Blockage is { IsStuck: false } && _escapes.HasQueuedWork;
 
-    /// <summary>True for the last decision of a run that was cancelled by force, or before its start.</summary>
+    /// <summary>Returns true for a final decision that ran no code, because the run was cancelled by force or before it started.</summary>
     public static bool IsEndWithoutCode(Decision stored) =>
         stored is { Inputs: [], Commands: [{ Kind: DecisionCommand.Types.Kind.Cancelled }] };
 
-    /// <summary>Applies a stored decision, and blocks the run unless the code does what is stored.</summary>
+    /// <summary>Applies a stored decision, and blocks the run if the code doesn't do what the decision recorded.</summary>
     public void Replay(Decision stored)
     {
         if (Scheduler.Blockage is not null) return;
@@ -108,7 +115,7 @@ internal sealed class WorkflowInstance
     /// <summary>Applies all stored decisions before any thread pool work that they queue can run.</summary>
     public void ReplayAheadOfPool(List<Decision> stored) => _escapes.HoldWorkDuring(() => stored.ForEach(Replay));
 
-    /// <summary>Makes a new decision. The answer is void if the run is blocked afterwards.</summary>
+    /// <summary>Makes a new decision. The caller must discard the result if the instance is blocked afterward.</summary>
     public DecisionAnswer Decide(DecisionRequest request)
     {
         Versions.OfDecision = Method.Version;
@@ -135,7 +142,7 @@ internal sealed class WorkflowInstance
     public Guid NewGuid()
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Key.WorkflowId}/{_seed}/{++_guids}"));
-        // These bits mark a UUID of version 4, which some services demand.
+        // These bits mark a version 4 UUID, which some services require.
         hash[6] = (byte)((hash[6] & 0x0f) | 0x40);
         hash[8] = (byte)((hash[8] & 0x3f) | 0x80);
         return new Guid(hash.AsSpan(0, 16), bigEndian: true);
@@ -147,7 +154,7 @@ internal sealed class WorkflowInstance
         Scheduler.LastSeen = at;
         try
         {
-            // A replay writes it too, because a getter or a query in it may change the method's state.
+            // A replay serializes the status too, because a getter or a lazy query in it may change the method's state.
             Steps.Draft.StatusJson = _program.Json.Write(status, type);
             if (!Steps.Draft.IsReplay) CheckSize(Steps.Draft.StatusJson, RunLimits.StatusBytesMax, $"The status at {at}");
         }
@@ -162,6 +169,9 @@ internal sealed class WorkflowInstance
         if (Scheduler.IsCalledByOwnCode()) _successor = new SuccessorCall(call, at);
     }
 
+    /// <summary>
+    /// Feeds a decision's inputs to the method one at a time, and runs its code after each. <c>stored</c> is null for a new decision.
+    /// </summary>
     private DecisionDraft Apply(long timeMs, IReadOnlyList<DecisionInput> inputs, Decision? stored)
     {
         var isReplay = stored is not null;
@@ -171,7 +181,8 @@ internal sealed class WorkflowInstance
         Steps.Draft = new DecisionDraft(isReplay);
         foreach (var input in inputs.TakeWhile(_ => !Scheduler.IsHalted))
         {
-            // Stored decisions stand, and a cancellation must still be able to end the run.
+            // Timers aren't checked in a replay, because stored decisions are final. Nor after a cancellation, which must be able to finish
+            // the run.
             if (!isReplay && input.Kind != InputKind.Cancelled && !Steps.Cancelled.IsCancellationRequested) _escapes.CheckTimers(previous);
             RunMonitored(() =>
             {
@@ -211,8 +222,9 @@ internal sealed class WorkflowInstance
         }
     }
 
-    // A cancelled step wins Task.WhenAny without throwing, so the result may come from a branch whose step never happened. A method that
-    // has the run's token, or checks the status of tasks, may have handled the cancellation, and keeps its result.
+    // Handles a cancelled method that returned without seeing the cancellation. A cancelled step wins `Task.WhenAny` without throwing, so
+    // the result may come from a branch whose step never ran. The run then counts as cancelled, unless the method has the run's token or
+    // checks the status of tasks, and so may have handled the cancellation.
     private void ReviewReturn(Decision? stored)
     {
         var hasToken = _hasTakenToken || Method.Method.GetParameters().Any(static one => one.ParameterType == typeof(CancellationToken));
@@ -223,7 +235,8 @@ internal sealed class WorkflowInstance
         if (stored is null) _escapes.Log(() => EscapeLog.UnobservedCancellation(_program.Log, Key.WorkflowId, Scheduler.LastSeen));
     }
 
-    // Nothing can wake the method anymore, and its compensations must not wait for a deployment.
+    // Finishes a cancelled run that has no open steps. Nothing can wake the method anymore, and its compensations must not wait for a
+    // deployment.
     private void EndAsCancelled()
     {
         Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };
@@ -263,12 +276,12 @@ internal sealed class WorkflowInstance
         }
         catch (TaskFailedException failed)
         {
-            // A method without 'async' throws at once.
+            // A method without `async` throws synchronously.
             return Task.FromException(failed);
         }
     }
 
-    // The result may be a lazy query that uses the context, so it is written as a part of the method.
+    // The result may be a lazy query that uses the context, so it is serialized on the method's scheduler.
     private void End(Task ended)
     {
         Scheduler.Post(() =>
@@ -282,7 +295,7 @@ internal sealed class WorkflowInstance
 
     private void CompleteReturn()
     {
-        // A cancellation ends the whole chain, even if the method has caught it.
+        // A cancelled run doesn't continue as a new run, even if the method has caught the cancellation.
         if (Steps.Cancelled.IsCancellationRequested)
         {
             if (_successor is not null) Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };

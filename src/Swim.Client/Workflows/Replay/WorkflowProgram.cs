@@ -8,7 +8,10 @@ using Swim.Client.Workflows.Calls;
 
 namespace Swim.Client.Workflows.Replay;
 
-/// <summary>Gives workflow instances what they need of their application.</summary>
+/// <summary>
+/// Holds the application's services that all workflow method instances in a worker share: the handlers, the serializer, the document cache
+/// and the log. It also creates the object of each workflow class.
+/// </summary>
 internal sealed class WorkflowProgram(HandlerTable handlers, ILoggerFactory loggers)
 {
     private readonly ConcurrentDictionary<HandlerCall, HandlerBinding> _found = new();
@@ -27,13 +30,13 @@ internal sealed class WorkflowProgram(HandlerTable handlers, ILoggerFactory logg
 
     public HandlerBinding Find(HandlerCall call, WorkflowScheduler caller)
     {
-        // The first search may create services, which may start threads.
+        // The first lookup may create services, which may start threads, so it runs outside the workflow's scheduler.
         if (!_found.ContainsKey(call)) caller.RunOutside(() => _found[call] = handlers.Lookup.Find(call));
         ReplayTrace.Current.Value?.Handlers.TryAdd(call, _found[call]);
         return _found[call];
     }
 
-    /// <exception cref="TaskFailedException">The arguments do not fit.</exception>
+    /// <exception cref="TaskFailedException">The arguments don't match the method's parameters.</exception>
     public object?[] ReadArguments(Handler method, string json)
     {
         try
@@ -46,7 +49,9 @@ internal sealed class WorkflowProgram(HandlerTable handlers, ILoggerFactory logg
         }
     }
 
-    /// <summary>Runs as the first part of the workflow method, whose code inherits the trace.</summary>
+    /// <summary>
+    /// Creates the workflow class's object. This runs as the first part of the workflow method, so the method inherits the replay trace.
+    /// </summary>
     public object CreateObjectFor(WorkflowInstance run)
     {
         if (handlers.StartTrace is { } start) ReplayTrace.Current.Value = start();

@@ -4,31 +4,36 @@ using Swim.Client.Workflows.Escapes;
 namespace Swim.Client.Workflows.Replay;
 
 /// <summary>
-/// Runs the code of one workflow instance from one queue, so that the order of its inputs decides the order of everything else. It halts
-/// for good when the code escapes from it.
+/// Runs the code of one workflow method instance from a single queue on one thread, so that the order of its inputs determines the order of
+/// everything else. That makes the method replayable. If the code escapes, for example by continuing on the thread pool, the scheduler
+/// blocks the run and halts permanently.
 /// </summary>
 internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) : TaskScheduler
 {
-    // This flows with the method's code, and so notices wherever that goes on.
+    // This value flows with the method's execution context, so its change callback notices every thread on which the code continues.
     private static readonly AsyncLocal<WorkflowScheduler?> Owner = new(static change => change.CurrentValue?.OnContextEntered());
 
     private readonly Queue<Task> _queue = new();
     private Blockage? _blockage;
+
+    /// <summary>The execution context of the current attempt, in which <c>RunOutside</c> runs code.</summary>
     private ExecutionContext? _attempt;
+
+    /// <summary>The thread that is running the instance, or 0 between decisions.</summary>
     private volatile int _threadId;
     private volatile bool _isHalted;
     private volatile bool _allowsBackgroundCode;
     private bool _isInCode;
 
-    /// <summary>The first reason why the instance cannot go on.</summary>
+    /// <summary>Gets the first reason why the run was blocked, or null.</summary>
     public Blockage? Blockage => Volatile.Read(ref _blockage);
 
     public bool IsHalted => _isHalted;
 
-    /// <summary>The place where the code was last seen.</summary>
+    /// <summary>Gets or sets the last known source location of the method's code, for error messages.</summary>
     public SourceLine LastSeen { get; set; } = start;
 
-    /// <summary>While true, code that the method started may run on other threads, provided that it doesn't call back.</summary>
+    /// <summary>Gets or sets whether code that the method started may run on other threads, provided that it doesn't call back.</summary>
     public bool AllowsBackgroundCode
     {
         get => _allowsBackgroundCode;
@@ -39,7 +44,7 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
 
     private bool IsOnOwnThread => _threadId == Environment.CurrentManagedThreadId;
 
-    /// <summary>Makes the calling thread the instance's own while <paramref name="work"/> runs.</summary>
+    /// <summary>Runs <paramref name="work"/>, with the calling thread as the only thread that may run the instance's code.</summary>
     public void Occupy(Action work, ExecutionContext? attempt)
     {
         _attempt = attempt;
@@ -49,17 +54,17 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
         _attempt = null;
     }
 
-    /// <summary>Runs no further code. Any thread may call this.</summary>
+    /// <summary>Stops running the instance's code. Any thread may call this method.</summary>
     public void Halt() => _isHalted = true;
 
-    /// <inheritdoc cref="Halt"/>
+    /// <summary>Halts the instance and records the reason, unless it is already blocked. Any thread may call this method.</summary>
     public void Block(Blockage why)
     {
         Interlocked.CompareExchange(ref _blockage, why, null);
         Halt();
     }
 
-    /// <summary>Returns false, and blocks the run, if the caller is not run by this scheduler.</summary>
+    /// <summary>Returns true if this scheduler is running the caller. Otherwise, blocks the run and returns false.</summary>
     public bool IsCalledByOwnCode()
     {
         if (IsOnOwnThread && _isInCode) return true;
@@ -75,7 +80,8 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
         _isInCode = true;
         while (!_isHalted && _queue.TryDequeue(out var task))
         {
-            // With one context for all tasks, awaits would go on inline, where TaskScheduler.Current is the thread pool.
+            // Each task gets a new context. With a shared one, awaits would continue inline, where `TaskScheduler.Current` is the thread
+            // pool.
             SynchronizationContext.SetSynchronizationContext(new Context(this));
             TryExecuteTask(task);
             TrackFault(task);
@@ -149,12 +155,15 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
         }
         catch (Exception fault)
         {
-            // Whatever the application throws concerns its run, and never the worker.
+            // An exception from the application must block only its run, and never affect the worker.
             Block(Blockage.Thrown(fault, LastSeen));
         }
     }
 
-    /// <summary>Without a context, the exception of an <c>async void</c> method would end the process.</summary>
+    /// <summary>
+    /// Posts the continuations of awaits back to the scheduler, and detects blocking waits and <c>async void</c> methods. Without a
+    /// context, an exception in an <c>async void</c> method would end the process.
+    /// </summary>
     private sealed class Context : SynchronizationContext
     {
         private const int BriefWaitMs = 100;
@@ -176,17 +185,19 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
 
         public override void OperationStarted() => _scheduler.Block(Blockage.AsyncVoid(_scheduler.LastSeen));
 
-        // A wait for a task would never end, since only this thread completes steps. The locks of libraries come here too.
+        // The runtime calls this for every blocking wait, including on the locks of libraries. A wait for a task is rejected, because it
+        // would never end: only this thread completes steps.
         public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
         {
-            // Reading the stack may have to wait for a lock itself.
+            // Remove the context temporarily, because capturing the stack may itself have to wait for a lock.
             SetSynchronizationContext(null);
             var isForTask = Array.Exists(new StackTrace().GetFrames(), IsWaitForTask);
             if (isForTask) _scheduler.Block(Blockage.BlockingWait(_scheduler.LastSeen));
             SetSynchronizationContext(this);
             if (isForTask) throw new InvalidOperationException("A workflow method cannot block its thread. Use await.");
 
-            // Mere contention for a lock must not release the held work, but a longer wait may be for that work.
+            // Brief lock contention must not release the thread pool work that is being held. A longer wait may be for that work, so it
+            // does.
             if (millisecondsTimeout is >= 0 and <= BriefWaitMs) return base.Wait(waitHandles, waitAll, millisecondsTimeout);
             if (base.Wait(waitHandles, waitAll, BriefWaitMs) is not WaitHandle.WaitTimeout and var signalled) return signalled;
             EscapeMonitor.Current?.ReleaseWork();

@@ -6,8 +6,8 @@ using Swim.Client.Workflows.Replay;
 namespace Swim.Client.Workflows.Serving;
 
 /// <summary>
-/// Runs workflow code on another thread, and gives it up when a decision takes too long. A thread cannot be ended safely, so this also
-/// bounds how many threads one faulty method can keep.
+/// Runs a workflow method's code on a thread pool thread, and blocks the run if a decision takes longer than the timeout. A thread can't be
+/// aborted safely, so this class also limits how many stuck threads one faulty method can hold.
 /// </summary>
 internal sealed class CodeWatchdog(TimeSpan patience)
 {
@@ -17,13 +17,13 @@ internal sealed class CodeWatchdog(TimeSpan patience)
 
     private readonly ConcurrentDictionary<WorkflowInstance, Blockage> _stuck = new();
 
-    /// <summary>Returns when the work is done, or the instance is blocked.</summary>
+    /// <summary>Runs the work, and returns when it has finished or has timed out.</summary>
     public async Task RunAsync(WorkflowInstance instance, Action work)
     {
         if (!_stuck.IsEmpty && WhyNot(instance) is { } why) instance.Scheduler.Block(why);
         if (instance.Scheduler.Blockage is not null) return;
         var running = Start(instance.Scheduler, work);
-        // Looks are counted too, so that a process which was suspended blames no method.
+        // A minimum number of checks must also have passed, so that a suspension of the process isn't blamed on the method.
         for (var looks = 0; looks < LooksPerPatience || instance.BusyTime < patience || Debugger.IsAttached; looks++)
         {
             await running.WaitAsync(patience / LooksPerPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -38,7 +38,7 @@ internal sealed class CodeWatchdog(TimeSpan patience)
         _ = TrackAsync(instance, running);
     }
 
-    // The method outlasts this attempt, and must neither see nor keep its ambient values.
+    // The execution context doesn't flow, because the method outlives this attempt, and must neither see nor keep its ambient values.
     private static Task Start(WorkflowScheduler scheduler, Action work)
     {
         var attempt = ExecutionContext.Capture();
@@ -46,6 +46,7 @@ internal sealed class CodeWatchdog(TimeSpan patience)
         return Task.Run(() => scheduler.Occupy(work, attempt));
     }
 
+    /// <summary>Returns a reason not to run the instance: its run already has a stuck thread, or its method has too many.</summary>
     private Blockage? WhyNot(WorkflowInstance instance)
     {
         var same = _stuck.Where(one => one.Key.Method == instance.Method).ToList();

@@ -4,9 +4,10 @@ using Swim.Client.Workflows.Replay;
 namespace Swim.Client.Workflows.Serving;
 
 /// <summary>
-/// Keeps instances between their decisions. Short journals are evicted first, since they are cheap to replay. Each eviction raises the rank
-/// of later entries (GreedyDual), so a long run that has ended on another worker does not stay for ever. The cache shrinks with the
-/// <see cref="MemoryBudget"/>, even while no workflow runs.
+/// Caches workflow method instances between their decisions, so that a worker needn't replay the journal for each one. Runs with short
+/// journals are evicted first, because they are cheap to replay. Each eviction raises the rank of later entries (GreedyDual), so a long run
+/// that has finished on another worker doesn't stay forever. The cache shrinks with the <see cref="MemoryBudget"/>, even while no workflow
+/// runs.
 /// </summary>
 internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 << 20)
 {
@@ -23,6 +24,8 @@ internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 <
     private readonly Dictionary<RunKey, Entry> _byRun = [];
     private readonly SortedSet<Entry> _byRank = new(Comparer<Entry>.Create(static (one, other) => one.Rank.CompareTo(other.Rank)));
     private long _bytes;
+
+    /// <summary>The rank of the last evicted entry, which is added to the rank of each new entry.</summary>
     private long _floor;
     private long _added;
     private long _lastPut;
@@ -46,7 +49,7 @@ internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 <
 
     public void Put(WorkflowInstance instance)
     {
-        // What the method keeps cannot be measured, so all that it was told stands for it.
+        // The method's own memory can't be measured, so the size of its journal serves as an estimate.
         var bytes = instance.JournalBytes + (instance.Steps.OpenCount * OpenStepBytes);
         lock (_lock)
         {
@@ -86,7 +89,7 @@ internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 <
     {
         var lowest = _byRank.Min!;
         _floor = lowest.Rank.Worth;
-        // An OutOfMemoryException in Put can leave an entry that only the ranking has.
+        // An `OutOfMemoryException` in `Put` can leave an entry that is only in `_byRank`.
         if (Take(lowest.Instance.Key) is null && _byRank.Remove(lowest)) _bytes -= lowest.Bytes;
     }
 

@@ -3,7 +3,10 @@ using Swim.Client.Workflows.Replay;
 
 namespace Swim.Client.Workflows.Serving;
 
-/// <summary>Finds what is wrong with a workflow method or its class before it runs.</summary>
+/// <summary>
+/// Validates the signature of a workflow method and the constructor of its class at startup, so that mistakes are reported before any run
+/// starts.
+/// </summary>
 internal static class WorkflowRules
 {
     public static string? FaultIn(Type type)

@@ -7,9 +7,14 @@ using Swim.V1;
 
 namespace Swim.Client.Workflows.Serving;
 
+/// <summary>Reads one page of a run's journal from the node.</summary>
 internal delegate Task<JournalPage> JournalReader(ReadJournal read);
 
-/// <summary>Answers the attempts of workflow methods: it brings an instance up to date, and lets it make the next decision.</summary>
+/// <summary>
+/// Runs the attempts of workflow methods in a worker. Each attempt asks for one decision, which is one resumption of the method. The runner
+/// takes the run's instance from the cache or creates one, replays the stored decisions that it is missing, and returns the new decision or
+/// the reason why the run is blocked.
+/// </summary>
 internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory loggers, IMeterFactory meters)
 {
     private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(30);
@@ -24,7 +29,10 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
 
     public CodeWatchdog Watchdog { get; init; } = new(TimeSpan.FromSeconds(10));
 
-    /// <summary>True in a test cluster: each run is replayed from its start at decisions 1, 2, 4 and so on, and at its end.</summary>
+    /// <summary>
+    /// Gets or sets whether each run is also replayed from its start, at decisions 1, 2, 4 and so on and when it finishes. A test cluster
+    /// sets this to detect nondeterministic code.
+    /// </summary>
     public bool ChecksReplay { get; set; }
 
     public bool Takes(Assignment task) => task.Decide is not null || handlers[task.Tool].Declared.IsWorkflow;
@@ -50,7 +58,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         return new WorkerMessage { Decided = answer };
     }
 
-    /// <summary>Replays a whole journal, and decides nothing. Returns what would block its run, or null.</summary>
+    /// <summary>Replays a whole journal without making a new decision. Returns the reason why its run would be blocked, or null.</summary>
     public async Task<Blockage?> CheckAsync(JournalFile journal, bool acceptsChangedDelays)
     {
         await ListenForEscapesAsync().ConfigureAwait(false);
@@ -70,7 +78,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         }
     }
 
-    // A permanent failure trips no breaker. The node repeats a decision all the same.
+    // The failure is marked as permanent, so that it doesn't trip a circuit breaker. The node retries the decision anyway.
     private static WorkerMessage Failure(string code, string message) =>
         new() { Failure = new AttemptFailure { Code = code, Message = AttemptOutbox.Cut(message), Permanent = true } };
 
@@ -116,7 +124,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
             : $"{task.Tool} is an ordinary handler here, but its task has 'replay: true'. Mark the method with [SwimWorkflow].";
     }
 
-    // Returns an instance that has applied all earlier decisions or is blocked, or null if the journal cannot be read now.
+    // Returns an instance that has applied all earlier decisions or is blocked. Returns null if the journal can't be read now.
     private async Task<WorkflowInstance?> CatchUpAsync(
         WorkflowInstance? cached, Assignment task, JournalReader journal, CancellationToken stop)
     {
@@ -126,7 +134,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
             .ConfigureAwait(false);
         if (best is not { MayBeBlockedByPoolWork: true }) return best;
 
-        // Held work occupies threads, so the whole journal is read first.
+        // Held work occupies thread pool threads, so the whole journal is read before the replay starts.
         var decisions = new List<Decision>();
         for (var after = 0UL; after != task.Decide.After; after = decisions[^1].Id)
         {
@@ -138,7 +146,8 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         return await TryAheadOfPoolAsync(task, decisions).ConfigureAwait(false) ?? best;
     }
 
-    // A worker that doesn't track escapes may have outrun the thread pool, and what it stored stands. Returns null if that doesn't fit.
+    // Replays the journal while all thread pool work is held. A worker that doesn't track escapes may have outrun that work, and its stored
+    // decisions are final. Returns null if this replay is blocked too.
     private async Task<WorkflowInstance?> TryAheadOfPoolAsync(Assignment task, List<Decision> decisions)
     {
         var first = await ReplayAssumingAsync([]).ConfigureAwait(false);
