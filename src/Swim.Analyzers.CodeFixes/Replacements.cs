@@ -5,10 +5,12 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers.CodeFixes;
 
-/// <summary>Writes the expression that takes the place of a banned one.</summary>
+/// <summary>
+/// Builds the replacement for an expression that is banned in workflow code, such as <c>wf.Now</c> for <c>DateTimeOffset.UtcNow</c>.
+/// </summary>
 internal static class Replacements
 {
-    /// <summary>Returns null where a person has to decide.</summary>
+    /// <summary>Returns the replacement, or null if there is no safe automatic fix.</summary>
     public static ExpressionSyntax? For(IOperation use)
     {
         if (use is IInvocationOperation { TargetMethod.Name: "ConfigureAwait", Syntax: InvocationExpressionSyntax call })
@@ -55,7 +57,7 @@ internal static class Replacements
             return call.ReplaceNode(setting.Syntax, SyntaxFactory.ParseExpression(options));
         }
 
-        // Without the call the expression has another type, which only an await is sure to accept.
+        // Removing the call changes the expression's type, which is safe only if the expression is awaited directly.
         var isAwaited = call.Parent is AwaitExpressionSyntax or CommonForEachStatementSyntax or UsingStatementSyntax;
         return isAwaited && call is { ArgumentList.Arguments.Count: 1, Expression: MemberAccessExpressionSyntax access }
             ? access.Expression

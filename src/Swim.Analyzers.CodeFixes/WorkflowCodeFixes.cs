@@ -8,7 +8,10 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Swim.Analyzers.CodeFixes;
 
-/// <summary>Offers the context's clock, IDs and delays, and corrects <c>ConfigureAwait</c>.</summary>
+/// <summary>
+/// Provides code fixes that replace clocks, random IDs and delays with those of the workflow context, and that correct
+/// <c>ConfigureAwait</c>.
+/// </summary>
 [ExportCodeFixProvider(LanguageNames.CSharp), Shared]
 public sealed class WorkflowCodeFixes : CodeFixProvider
 {
@@ -41,7 +44,7 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
         }
     }
 
-    // Mistakes may be nested, as in 'Task.Delay(end - DateTime.UtcNow)'. So they are fixed one by one, from the inside out.
+    // Violations can be nested, as in 'Task.Delay(end - DateTime.UtcNow)', so they are fixed one at a time, from the inside out.
     private static async Task<Document?> FixAllAsync(FixAllContext context, Document document, ImmutableArray<Diagnostic> diagnostics)
     {
         var cancel = context.CancellationToken;
@@ -59,7 +62,7 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
         return document;
     }
 
-    // In 'new { DateTime.UtcNow }' and in tuples, the expression also gives a member its name, which has to stay.
+    // In 'new { DateTime.UtcNow }' and in tuples, a member's name is inferred from the expression, so the fix makes that name explicit.
     private static SyntaxNode Replace(SyntaxNode root, SyntaxNode old, ExpressionSyntax replacement)
     {
         SyntaxNode? named = (old.TryGetInferredMemberName(), old.Parent) switch

@@ -5,12 +5,15 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Finds waits for events that nobody reads. Losing a race is harmless, unless the method then waits for the same event again.</summary>
+/// <summary>
+/// Implements SWIM010, which finds waits for a signal whose result a workflow method never reads. Such a wait stays open and consumes a
+/// signal. A wait that loses a <c>Task.WhenAny</c> race is harmless, unless the method then waits for the same event again.
+/// </summary>
 internal static class AbandonedWaits
 {
     public static bool IsWait(ISymbol? member) => member?.Name is "WaitForAsync" or "TryWaitForAsync";
 
-    /// <summary>Returns null if the wait is read, or if the code is too involved to tell.</summary>
+    /// <summary>Returns the advice for an abandoned wait, or null if the wait is read or the code is too complex to analyze.</summary>
     public static string? RemedyFor(IInvocationOperation wait)
     {
         if (wait.Consumer() is IExpressionStatementOperation or ISimpleAssignmentOperation { Target: IDiscardOperation }) return "Await it";
@@ -21,7 +24,7 @@ internal static class AbandonedWaits
 
     private static bool IsRepeatedAfterLosing(IInvocationOperation wait)
     {
-        // A timeout or a token may end the wait, and a computed event may differ each time.
+        // A timeout or a token can end the wait, and a computed event can differ each time, so those waits are accepted.
         if (wait.Arguments.Count(static argument => argument.ArgumentKind == ArgumentKind.Explicit) > 1) return false;
         if (wait.Argument(0).Member() is not IFieldSymbol { IsStatic: true, IsReadOnly: true } name) return false;
         if (Race.Of(wait) is not { } race) return false;
@@ -35,6 +38,8 @@ internal static class AbandonedWaits
             if (statement.DescendantNodesAndSelf().Any(IsExit)) return false;
         }
 
+        // The wait is repeated if the enclosing loop runs again, which is certain only if losing the race doesn't change the loop's
+        // condition.
         var conditions = race.Block.DescendantNodes().OfType<IfStatementSyntax>().Select(static choice => choice.Condition);
         var written = path.Concat<SyntaxNode>(conditions).SelectMany(code => model.AnalyzeDataFlow(code).WrittenInside).ToList();
         return race.Block.Parent switch

@@ -2,12 +2,14 @@ using Microsoft.CodeAnalysis;
 
 namespace Swim.Analyzers;
 
-/// <summary>Forbids members of a type, and of the types that derive from it.</summary>
-/// <param name="rule">The rule that a use breaks.</param>
+/// <summary>
+/// One entry in the analyzer's table of banned APIs. It forbids members of a type, and of its derived types, in workflow code.
+/// </summary>
+/// <param name="rule">The diagnostic to report.</param>
 /// <param name="type">The type's full name, without type arguments.</param>
-/// <param name="members">Names with spaces between them. A star at either end of a name stands for any text.</param>
-/// <param name="remedy">What to do instead. It calls the context <c>wf</c>.</param>
-/// <param name="when">Picks the harmful uses, if not all are.</param>
+/// <param name="members">The member names, separated by spaces. An asterisk at the start or end of a name is a wildcard.</param>
+/// <param name="remedy">The advice on what to do instead. It refers to the workflow context as <c>wf</c>.</param>
+/// <param name="when">An optional condition that selects the harmful uses.</param>
 internal sealed class Ban(DiagnosticDescriptor rule, string type, string members, string remedy, Func<IOperation, bool>? when = null)
 {
     private readonly string[] _patterns = members.Split(' ');

@@ -3,7 +3,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>The members of libraries that workflow code must not use.</summary>
+/// <summary>
+/// The table of library members that a workflow method must not use. Swim replays these methods from a journal, so their code must be
+/// deterministic, do no I/O, and stay on the workflow's scheduler.
+/// </summary>
 internal static class BannedMembers
 {
     public const string Task = "System.Threading.Tasks.Task";
@@ -117,7 +120,7 @@ internal static class BannedMembers
     private static Ban InputOutput(string type, string members, Func<IOperation, bool>? when = null) =>
         new(Rules.InputOutput, type, members, UseHandler, when);
 
-    // An object of the run itself may get its time from the context.
+    // Only a static TimeProvider is banned, because an instance that the run created may get its time from the workflow context.
     private static bool IsOnStaticObject(IOperation use) => use.Receiver() is IMemberReferenceOperation { Member.IsStatic: true };
 
     private static bool IsOfChannel(IOperation use) => use.Receiver().Member()?.ContainingType.Name is "ChannelReader" or "ChannelWriter";
@@ -140,7 +143,8 @@ internal static class BannedMembers
         && argument.Value.ConstantValue.Value is not Timeout.Infinite
         && argument.Value.Member()?.ShortName() is not ("CancellationToken.None" or "Timeout.InfiniteTimeSpan"));
 
-    // Any other task may have ended, and then it is safe to read its result.
+    // Only the task of a step that was just started is certain to block. Any other task may have completed, and its result is then safe to
+    // read.
     private static bool IsNewStep(IOperation? task) =>
         task is IInvocationOperation call && call.TargetMethod.ContainingType.FullName() == WorkflowScope.ContextType;
 }

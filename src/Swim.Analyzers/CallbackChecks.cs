@@ -3,7 +3,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Finds mistakes in signal handlers and conditions. Code that is too involved to tell is accepted.</summary>
+/// <summary>
+/// Finds mistakes in a workflow method's signal handlers (<c>wf.On</c>) and conditions (<c>wf.WaitUntilAsync</c>). Code that is too complex
+/// to analyze is accepted.
+/// </summary>
 internal static class CallbackChecks
 {
     /// <summary>Checks a call or a property read in workflow code, and returns null if it has none of these mistakes.</summary>
@@ -38,7 +41,8 @@ internal static class CallbackChecks
             Diagnostic.Create(rule, use.Syntax.GetLocation(), what, remedy);
     }
 
-    // A lambda that returns a ValueTask is compiled as an Action, so its call is a statement too. In an async function, the compiler warns.
+    // Detects a task that a synchronous function discards. That includes an expression lambda that returns a ValueTask, because it is
+    // compiled as an Action. In an async function, the compiler already warns.
     private static bool IsDroppedTask(IOperation use, ISymbol member) =>
         use is IInvocationOperation { Parent: IExpressionStatementOperation }
         && use.Type.FullName() is BannedMembers.Task or "System.Threading.Tasks.ValueTask"
@@ -47,7 +51,8 @@ internal static class CallbackChecks
     private static bool HasNoDeadline(IInvocationOperation wait) =>
         !wait.TargetMethod.Parameters.Any(static parameter => parameter.Name is "timeout" or "deadline");
 
-    // Any other event may differ in each iteration, and a call under a condition or behind a 'continue' may run only once.
+    // Returns true if a handler for a constant event is certain to be registered repeatedly. Any other event may differ in each iteration,
+    // and a call under a condition or after a 'continue' may run only once.
     private static bool IsRepeated(IOperation registration)
     {
         if (registration.Argument(0).Member() is not IFieldSymbol { IsStatic: true, IsReadOnly: true }) return false;

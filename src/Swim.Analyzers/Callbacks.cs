@@ -5,13 +5,17 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Finds the functions that a compilation passes to the context as signal handlers and conditions.</summary>
+/// <summary>
+/// Finds the functions that a compilation passes to the workflow context as signal handlers (<c>On</c>) and conditions
+/// (<c>WaitUntilAsync</c>). Those functions are workflow code, even if they don't receive the context.
+/// </summary>
 internal sealed class Callbacks(Compilation compilation)
 {
     public const string On = "On";
     public const string WaitUntil = "WaitUntilAsync";
 
-    // An editor creates a compilation for each keystroke, but keeps the trees of the other files.
+    // The candidates are cached for each syntax tree, because an editor creates a compilation for each keystroke but reuses the trees of
+    // unchanged files.
     private static readonly ConditionalWeakTable<SyntaxTree, List<ExpressionSyntax>> Candidates = new();
 
     private readonly Lazy<ILookup<ISymbol, IInvocationOperation>> _callsByMethodGroup = new(() => FindMethodGroups(compilation));
@@ -19,7 +23,10 @@ internal sealed class Callbacks(Compilation compilation)
     /// <summary>Returns true if the method is passed to <c>On</c> or <c>WaitUntilAsync</c> as a method group.</summary>
     public bool Contains(IMethodSymbol method) => _callsByMethodGroup.Value.Contains(DefinitionOf(method));
 
-    /// <summary>Returns the calls that are given the lambda, local function or member that directly contains the operation.</summary>
+    /// <summary>
+    /// Returns the <c>On</c> and <c>WaitUntilAsync</c> calls that receive the lambda, local function or member that directly contains the
+    /// operation.
+    /// </summary>
     public IEnumerable<IInvocationOperation> CallsTaking(IOperation operation, ISymbol member) => FunctionAround(operation) switch
     {
         IAnonymousFunctionOperation lambda => CallTaking(lambda) is { } call ? [call] : [],

@@ -4,10 +4,13 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Swim.Analyzers;
 
-/// <summary>Finds the name by which a piece of code can reach its context.</summary>
+/// <summary>
+/// Finds the name of the <c>WorkflowContext</c> variable that is in scope at a position, so that diagnostics and code fixes can refer to
+/// it.
+/// </summary>
 internal static class ContextName
 {
-    /// <summary>Returns null if there is none, as in a static lambda.</summary>
+    /// <summary>Returns null if no context is accessible, as in a static lambda.</summary>
     public static string? At(IOperation use)
     {
         var model = use.SemanticModel!;
@@ -28,7 +31,7 @@ internal static class ContextName
             hasThis &= owner is IMethodSymbol;
         }
 
-        // Members come first, because the compiler warns of a primary constructor's parameter that is both stored and captured.
+        // Members come first, because the compiler warns about a primary constructor parameter that is both stored and captured.
         var own = visible.Where(one => type.SelfAndBases().Any(holder => holder.Is(one.ContainingType))).ToList();
         foreach (var member in own.Where(one => hasThis && one is not IParameterSymbol)) yield return member;
         foreach (var parameter in own.OfType<IParameterSymbol>()) yield return parameter;

@@ -4,7 +4,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Finds jobs, schedules, steps and entities whose lambda calls a method that is certain to lack its attribute.</summary>
+/// <summary>
+/// Implements SWIM016 and SWIM021. They report a lambda for a job, schedule, step or entity that calls a method that certainly doesn't have
+/// the required <c>[SwimTask]</c> or <c>[SwimWorkflow]</c> attribute.
+/// </summary>
 internal static class MissingAttributes
 {
     private const string Remedy = "Add [SwimTask(\"pool:name\")] to the method, or [SwimWorkflow(\"name\")] if it is a workflow method";
@@ -28,7 +31,8 @@ internal static class MissingAttributes
             context.ReportDiagnostic(Diagnostic.Create(rule, call.Syntax.GetLocation(), $"'{call.TargetMethod.ShortName()}'", remedy));
     }
 
-    // Swim's other expression parameters select values. An enclosing expression tree, such as the setup of a mock, never runs.
+    // Only these parameters take a call; Swim's other expression parameters select values. A lambda inside another expression tree, such as
+    // the setup of a mock, never runs.
     private static IParameterSymbol? ParameterTaking(IAnonymousFunctionOperation lambda) =>
         lambda.Consumer() is IArgumentOperation { Parameter: { Name: "call" or "job" or "undo" or "start" } parameter } argument
         && parameter.ContainingAssembly?.Name is "Swim.Client" or "Swim.EntityFrameworkCore"

@@ -4,9 +4,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
+/// <summary>Helpers for navigating Roslyn operation trees.</summary>
 internal static class OperationExtensions
 {
-    /// <summary>Returns the member that is called, read or made a delegate.</summary>
+    /// <summary>Returns the member that the operation calls, reads or converts to a delegate.</summary>
     public static ISymbol? Member(this IOperation? operation) => operation switch
     {
         IInvocationOperation call => call.TargetMethod,
@@ -29,11 +30,13 @@ internal static class OperationExtensions
         _ => [],
     };
 
-    /// <summary>Returns the value of the parameter at that position, in whatever order the arguments are written.</summary>
+    /// <summary>
+    /// Returns the argument for the parameter at the given position, regardless of the order in which the arguments are written.
+    /// </summary>
     public static IOperation? Argument(this IOperation operation, int position) =>
         operation.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == position)?.Value;
 
-    /// <summary>Returns the operation that takes this value, after any conversions.</summary>
+    /// <summary>Returns the operation that consumes this value, skipping conversions.</summary>
     public static IOperation? Consumer(this IOperation operation) =>
         operation.Ancestors().FirstOrDefault(static outer => outer is not (IConversionOperation or IDelegateCreationOperation));
 

@@ -4,8 +4,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Swim.Analyzers;
 
 /// <summary>
-/// Finds combinators over tasks that run their continuations asynchronously. An await of such a task returns to the workflow's scheduler,
-/// but a combinator knows no scheduler and completes on the thread pool.
+/// Implements SWIM011, which finds combinators such as <c>Task.WhenAny</c> over tasks that run their continuations asynchronously. Awaiting
+/// such a task directly returns to the workflow's scheduler, but a combinator captures no scheduler and completes on the thread pool, which
+/// a workflow can't replay.
 /// </summary>
 internal static class PoolCompletions
 {

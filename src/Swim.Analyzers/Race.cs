@@ -5,12 +5,15 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>An awaited <c>Task.WhenAny</c>, seen from one wait that takes part in it and begins in the same block.</summary>
+/// <summary>
+/// Models an awaited <c>Task.WhenAny</c> from the point of view of one wait that takes part in it and starts in the same block.
+/// <c>AbandonedWaits</c> uses it to follow the code that runs if that wait loses.
+/// </summary>
 internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode entry, List<ExpressionSyntax> rivals)
 {
     public BlockSyntax Block => block;
 
-    /// <summary>Returns null unless a race is the first use of the wait.</summary>
+    /// <summary>Returns null unless the first use of the wait is a <c>Task.WhenAny</c>.</summary>
     public static Race? Of(IInvocationOperation wait)
     {
         if (wait.Syntax.FirstAncestorOrSelf<StatementSyntax>()?.Parent is not BlockSyntax block) return null;
@@ -24,7 +27,9 @@ internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode 
         return new(block, start, entry, [.. call.ArgumentList.Arguments.Select(static one => one.Expression).Where(one => one != entry)]);
     }
 
-    /// <summary>Returns the rest of the block from the race on, without the branches that only run if the wait has won.</summary>
+    /// <summary>
+    /// Returns the statements from the race to the end of the block, without the branches that run only if the wait has won.
+    /// </summary>
     public IEnumerable<StatementSyntax> AfterLosing() => block.Statements.SkipWhile(statement => statement != start).SelectMany(Follow);
 
     public bool UsesWait(StatementSyntax statement) => Mentions(statement, entry.ToString()).Any(name => name != entry);
@@ -42,6 +47,7 @@ internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode 
         _ => [statement],
     };
 
+    /// <summary>Evaluates a condition under the assumption that the wait has lost. Returns null if its value is unknown.</summary>
     private bool? ValueAfterLosing(ExpressionSyntax condition) => condition switch
     {
         PrefixUnaryExpressionSyntax not when not.IsKind(SyntaxKind.LogicalNotExpression) => !ValueAfterLosing(not.Operand),

@@ -3,7 +3,10 @@ using Microsoft.CodeAnalysis;
 
 namespace Swim.Analyzers;
 
-/// <summary>The rules of docs/reference/analyzer.md. Each message takes what was found, and then the remedy.</summary>
+/// <summary>
+/// The analyzer's diagnostics, which docs/reference/analyzer.md documents. Each message takes two arguments: what was found, and the
+/// remedy.
+/// </summary>
 internal static class Rules
 {
     public static readonly DiagnosticDescriptor Clock =

@@ -4,8 +4,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Swim.Analyzers;
 
 /// <summary>
-/// Finds races whose steps may finish while the method awaits something else. <c>Task.WhenAny</c> then returns the first finished task in
-/// its argument list, which need not be the one that happened first.
+/// Implements SWIM015, which finds <c>Task.WhenAny</c> races whose steps can finish while the workflow method awaits something else.
+/// <c>Task.WhenAny</c> then returns the first completed task in its argument list, which isn't necessarily the step that finished first.
 /// </summary>
 internal static class StaleRaces
 {
@@ -21,7 +21,7 @@ internal static class StaleRaces
             .Where(task => !steps.Exists(step => Replaces(step, task, race)) && pauses.Exists(pause => IsBetween(task, pause, race)))
             .ToList();
 
-        // A call or a relative delay that begins with the race can't have happened before it.
+        // A call or a relative delay that starts with the race can't have finished before it.
         var contenders = held.Union(steps.Where(MayBeInPast)).ToList();
         return held.Count > 0 && contenders.Select(VariableOf).Distinct().Count() > 1
             && contenders.Intersect(steps).Any(static step => MayBeInPast(step) || NamesIn(step).Contains("DelayAsync"));
@@ -30,11 +30,14 @@ internal static class StaleRaces
     private static bool IsStep(IOperation value, WorkflowScope scope) => scope.IsCallOfContext(value)
         || (value is IInvocationOperation helper && value.Type.FullName() == BannedMembers.Task && scope.Contains(helper.TargetMethod));
 
-    // A helper method counts as the steps that its own body names.
+    // A helper method is treated as the steps that its own body mentions.
     private static IEnumerable<string> NamesIn(IOperation step) => step.Member()!.ContainingType.FullName() == WorkflowScope.ContextType
         ? [step.Member()!.Name]
         : step.Member()!.DeclaringSyntaxReferences.SelectMany(static one => one.GetSyntax().DescendantTokens(), (_, token) => token.Text);
 
+    /// <summary>
+    /// Returns true for a step that can represent an earlier event: a signal that has already arrived, or a deadline that has passed.
+    /// </summary>
     private static bool MayBeInPast(IOperation step) =>
         NamesIn(step).Any(static name => name is "WaitForAsync" or "TryWaitForAsync" or "DelayUntilAsync");
 
@@ -56,7 +59,8 @@ internal static class StaleRaces
         _ => TaskOrigins.VariableIn(step) ?? (object)step,
     };
 
-    // Awaiting a variable usually reads the result of the winner, which takes no time.
+    // Returns the other awaits during which time can pass. Awaiting a variable doesn't count, because that usually reads the winner's
+    // result.
     private static List<IAwaitOperation> Pauses(IOperation race, List<IOperation> steps) =>
     [
         .. FunctionOf(race).Descendants().OfType<IAwaitOperation>().Where(pause => FunctionOf(pause) == FunctionOf(race)
@@ -76,6 +80,9 @@ internal static class StaleRaces
         && statement.Ancestors().FirstOrDefault(static outer => outer is ILoopOperation or ISwitchOperation) is ILoopOperation loop
         && loop.Syntax.Contains(race.Syntax);
 
+    /// <summary>
+    /// Returns true if the await can run after the task has started and before the race, directly or in an earlier loop iteration.
+    /// </summary>
     private static bool IsBetween(IOperation task, IOperation pause, IOperation race)
     {
         var begun = StartOf(task);

@@ -3,7 +3,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Finds steps that compile, but may never run or will block their run. Code that is too involved to tell is accepted.</summary>
+/// <summary>
+/// Finds steps of a workflow method that compile, but may never run or will block their run (SWIM012 to SWIM014). Code that is too complex
+/// to analyze is accepted.
+/// </summary>
 internal static class StepChecks
 {
     private static readonly HashSet<string> HandlerOptions =
@@ -12,7 +15,7 @@ internal static class StepChecks
         "AtMostOnce", "Concurrency", "Rate", "LimitBy", "CircuitBreaker",
     ];
 
-    /// <summary>Checks a call of a method of the context.</summary>
+    /// <summary>Checks a call to a method of the workflow context.</summary>
     public static IEnumerable<Diagnostic> Check(IInvocationOperation step, ISymbol member)
     {
         if (step.Type.FullName() != BannedMembers.Task) yield break;
@@ -51,7 +54,7 @@ internal static class StepChecks
     {
         foreach (var outer in step.Ancestors())
         {
-            // The author has thought of the cancellation.
+            // The code handles cancellation explicitly.
             if (outer is IConditionalOperation choice
                 && choice.Condition.DescendantsAndSelf().Any(static one => one.Member()?.Name == "IsCancellationRequested"))
             {

@@ -2,6 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Swim.Analyzers;
 
+/// <summary>Helpers for comparing and naming Roslyn symbols.</summary>
 internal static class SymbolExtensions
 {
     private static readonly SymbolDisplayFormat Qualified =

@@ -3,7 +3,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Follows tasks back through the variables, fields and collections of one method.</summary>
+/// <summary>
+/// A simple data-flow analysis that traces a task back to the expressions that may have created it, through the variables, fields and
+/// collections of one method.
+/// </summary>
 internal static class TaskOrigins
 {
     /// <summary>Returns the expression and all expressions whose values may flow into it.</summary>
@@ -20,7 +23,7 @@ internal static class TaskOrigins
         }
     }
 
-    /// <summary>Returns the local variable, parameter or own field that the expression names, or null.</summary>
+    /// <summary>Returns the local variable, parameter or field of <c>this</c> that the expression refers to, or null.</summary>
     public static ISymbol? VariableIn(IOperation? expression) => expression switch
     {
         ILocalReferenceOperation local => local.Local,

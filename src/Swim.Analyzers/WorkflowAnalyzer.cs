@@ -6,7 +6,9 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Reports workflow code that cannot be replayed, and calls of handlers that lack their attribute.</summary>
+/// <summary>
+/// Reports workflow method code that can't be replayed deterministically, and calls to handlers that are missing their attribute.
+/// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
 {
@@ -81,7 +83,7 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
     private static Diagnostic AsyncVoid(IMethodSymbol method) =>
         Diagnostic.Create(Rules.AsyncVoid, method.Locations[0], $"'{method.Name}'", ReturnTask);
 
-    // A value that goes straight into the log decides nothing.
+    // A clock or environment value that is only passed to a logger can't affect the workflow's decisions, so it is allowed.
     private static bool IsOnlyLogged(IOperation use, DiagnosticDescriptor rule)
     {
         if (!rule.Equals(Rules.Clock) && use.Member()?.ContainingType.FullName() != "System.Environment") return false;

@@ -4,7 +4,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
-/// <summary>Decides which code of a compilation runs inside a workflow. In doubt it does not, since a false error stops a build.</summary>
+/// <summary>
+/// Determines which code in a compilation runs inside a workflow method, and is therefore subject to the analyzer's rules. Uncertain code
+/// is excluded, because a false error would break the build.
+/// </summary>
 internal sealed class WorkflowScope
 {
     public const string ContextType = "Swim.Client.Workflows.WorkflowContext";
@@ -18,7 +21,7 @@ internal sealed class WorkflowScope
 
     public Callbacks Callbacks { get; }
 
-    /// <summary>Returns null if the compilation does not know the client.</summary>
+    /// <summary>Returns null if the compilation doesn't reference <c>Swim.Client</c>.</summary>
     public static WorkflowScope? Of(Compilation compilation) =>
         compilation.GetTypeByMetadataName(ContextType) is { } context ? new(context, new Callbacks(compilation)) : null;
 
@@ -29,7 +32,7 @@ internal sealed class WorkflowScope
     public bool IsCallOfContext(IOperation? operation) =>
         operation is IInvocationOperation call && IsContext(call.TargetMethod.ContainingType);
 
-    /// <summary>Tells whether a member, lambda or local function is workflow code.</summary>
+    /// <summary>Returns true if a member, lambda or local function is workflow code.</summary>
     public bool Contains(ISymbol? symbol)
     {
         while (symbol is IMethodSymbol { MethodKind: MethodKind.AnonymousFunction or MethodKind.LocalFunction } function)
@@ -41,7 +44,7 @@ internal sealed class WorkflowScope
         return symbol is IMethodSymbol or IFieldSymbol or IPropertySymbol && _members.GetOrAdd(symbol, ContainsMember);
     }
 
-    /// <summary>Tells whether a workflow evaluates this operation of that member.</summary>
+    /// <summary>Returns true if the operation, which is part of <c>member</c>, is executed as workflow code.</summary>
     public bool Evaluates(IOperation operation, ISymbol member) =>
         Contains(operation.EnclosingFunction() ?? member) && !operation.Ancestors().Any(outer => OnlyNames(outer, operation));
 
@@ -70,11 +73,16 @@ internal sealed class WorkflowScope
         return type.InstanceConstructors.Any(TakesContext) && (ServesOnlyWorkflows(type) || IsWorkflowMethod(member));
     }
 
+    /// <summary>
+    /// Returns true if every instance of the type needs a workflow context, and the type has no handlers, which would run outside a
+    /// workflow.
+    /// </summary>
     private bool ServesOnlyWorkflows(INamedTypeSymbol type) =>
         type.InstanceConstructors.All(constructor => constructor.IsImplicitlyDeclared || TakesContext(constructor))
         && !type.SelfAndBases().SelectMany(static one => one.GetMembers()).Any(static one => !one.IsStatic && HasAttribute(one, HandlerAttribute));
 
-    // The lambda of a step only names its handler, but the arguments are evaluated. Other expression trees may run anywhere.
+    // Returns true if the workflow doesn't execute the operation. A step's lambda only names its handler, although its arguments are
+    // evaluated. Other expression trees may run anywhere.
     private bool OnlyNames(IOperation outer, IOperation operation)
     {
         if (outer is INameOfOperation) return true;

@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Swim.Analyzers;
 
-/// <summary>Silences the rules of the SDK where their advice would break a workflow.</summary>
+/// <summary>Suppresses the .NET SDK's code analysis rules where following their advice would break a workflow method.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class WorkflowSuppressor : DiagnosticSuppressor
 {

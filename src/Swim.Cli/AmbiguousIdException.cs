@@ -2,19 +2,19 @@ using Swim.V1;
 
 namespace Swim.Cli;
 
-/// <summary>A short id that fits more than one workflow.</summary>
-/// <param name="given">What was given.</param>
-/// <param name="candidates">Workflows it fits, newest first.</param>
-/// <param name="hasMore">True when there are more than these.</param>
+/// <summary>Thrown when an abbreviated workflow ID on the command line matches more than one workflow.</summary>
+/// <param name="given">The abbreviated ID that the user typed.</param>
+/// <param name="candidates">The matching workflows, newest first.</param>
+/// <param name="hasMore">True if more workflows match than <c>candidates</c> contains.</param>
 public sealed class AmbiguousIdException(string given, IReadOnlyList<WorkflowSummary> candidates, bool hasMore)
     : Exception($"'{given}' matches more than one workflow. Give more digits.")
 {
-    /// <summary>The stable word for this failure.</summary>
+    /// <summary>The error code that JSON output reports for this failure.</summary>
     public const string Code = "AMBIGUOUS_ID";
 
-    /// <summary>Workflows it fits, newest first.</summary>
+    /// <summary>The matching workflows, newest first.</summary>
     public IReadOnlyList<WorkflowSummary> Candidates => candidates;
 
-    /// <summary>True when there are more than <see cref="Candidates"/>.</summary>
+    /// <summary>True if more workflows match than <see cref="Candidates"/> contains.</summary>
     public bool HasMore => hasMore;
 }

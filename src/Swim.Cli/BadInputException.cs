@@ -1,4 +1,4 @@
 namespace Swim.Cli;
 
-/// <summary>The command line, or a file it names, is wrong; the message says how to correct it.</summary>
+/// <summary>Thrown when the command line, or a file that it names, is invalid. The message tells the user how to correct it.</summary>
 public sealed class BadInputException(string message) : Exception(message);

@@ -14,13 +14,13 @@ using Swim.Node.Configuration;
 
 namespace Swim.Cli;
 
-/// <summary>The <c>swim</c> command as a whole.</summary>
+/// <summary>Defines the command tree of the <c>swim</c> executable, and parses and runs a command line.</summary>
 public static class CommandLine
 {
-    // @latest and --input @FILE are words of ours; the parser would take them for files full of arguments.
+    // Response files are disabled, because Swim gives @ its own meaning in @latest and --input @FILE.
     private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null };
 
-    /// <summary>Parses and runs; answers the exit code (<see cref="ExitCode"/>).</summary>
+    /// <summary>Parses the arguments, runs the selected command, and returns its <see cref="ExitCode"/>.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> args, Terminal terminal, CancellationToken interrupted)
     {
         terminal = terminal with { Out = new GuardedWriter(terminal.Out), Error = new GuardedWriter(terminal.Error) };
@@ -35,7 +35,7 @@ public static class CommandLine
             return ExitCode.BadInput;
         }
 
-        // Signals are the caller's business, and so is an exception that nobody expected.
+        // The caller handles signals and unexpected exceptions, so the library's own handling is turned off.
         var invocation = new InvocationConfiguration
         {
             Output = terminal.Out,
@@ -46,7 +46,7 @@ public static class CommandLine
         return await parsed.InvokeAsync(invocation, interrupted).ConfigureAwait(false);
     }
 
-    /// <summary>Every command with its options, ready to parse.</summary>
+    /// <summary>Creates the root command, with all subcommands and their options.</summary>
     public static RootCommand Root(Terminal terminal)
     {
         var root = new RootCommand("Decentralized job and workflow engine. Runs nodes, submits workflows and manages the cluster.");
@@ -115,7 +115,8 @@ public static class CommandLine
         return root;
     }
 
-    // Only the chosen command's own switches are rewritten. Any other word may be a name, and so may every word after "--".
+    // Parses once to find the selected command, and again if any of its Boolean switches had to be normalized. Other arguments, and
+    // everything after "--", stay unchanged, because they may be names that only look like switches.
     private static ParseResult Parse(RootCommand root, IReadOnlyList<string> args)
     {
         var parsed = root.Parse(args, Parser);
@@ -124,7 +125,7 @@ public static class CommandLine
         return words.SequenceEqual(args) ? parsed : root.Parse(words, Parser);
     }
 
-    // The parser knows --wait=true and --wait=false only; the yes of --wait=yes would be an argument to it.
+    // Rewrites a switch such as --wait=yes to --wait=true. The parser accepts only true and false, and would treat "yes" as an argument.
     private static string Plain(string word, CommandResult command) =>
         word.Split('=', 2) is [var name, var value] && HasSwitch(command, name)
         && SettingText.TryReadSwitch(SettingText.Clean(value), out var isOn)

@@ -6,18 +6,21 @@ using Swim.Client;
 
 namespace Swim.Cli;
 
-/// <summary>What a command gets to work with.</summary>
-/// <param name="Client">Connected to the servers asked for.</param>
-/// <param name="Options">Those of the client.</param>
-/// <param name="Terminal">Where to read and write.</param>
-/// <param name="IsJson">Print for programs.</param>
-/// <param name="SameServers">What to append to a command so that it asks the same servers; empty, or beginning with a space.</param>
+/// <summary>The services that one invocation of a <c>swim</c> command uses: a client, the terminal and the output format.</summary>
+/// <param name="Client">The client for the selected nodes.</param>
+/// <param name="Options">The options with which the client was created.</param>
+/// <param name="Terminal">The standard streams and the environment.</param>
+/// <param name="IsJson">True if the output must be JSON instead of text.</param>
+/// <param name="SameServers">
+/// The arguments to append to a suggested follow-up command so that it connects to the same nodes. The string is empty or starts with a
+/// space.
+/// </param>
 public sealed record CommandRun(SwimClient Client, SwimClientOptions Options, Terminal Terminal, bool IsJson, string SameServers)
 {
-    /// <summary>Waits for the answer of a call, and says so where that takes long.</summary>
+    /// <summary>Waits for a call to complete, and shows a waiting indicator if the call is slow.</summary>
     public Task<T> AskAsync<T>(Task<T> call) => Activity.ShowAsync(Terminal, $"Waiting for an answer from {string.Join(", ", Options.Servers)}", call);
 
-    /// <summary>Writes the message as JSON, or by <paramref name="text"/> for people.</summary>
+    /// <summary>Prints the message as JSON, or formats it with <paramref name="text"/> if the output format is text.</summary>
     public void Print<T>(T message, Action<TextWriter, T> text)
         where T : Google.Protobuf.IMessage
     {
@@ -26,24 +29,32 @@ public sealed record CommandRun(SwimClient Client, SwimClientOptions Options, Te
     }
 }
 
-/// <summary>Runs the body of a command and turns whatever becomes of it into one line on standard error and an exit code.</summary>
+/// <summary>
+/// Runs the body of a <c>swim</c> command. It creates the client, applies the timeout, and converts expected exceptions into a message on
+/// standard error and an exit code.
+/// </summary>
 public sealed class CommandRunner(Terminal terminal, ConnectionOptions connection)
 {
     internal static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Runs <paramref name="body"/>; one that <paramref name="follows"/> a workflow has all the time unless told otherwise.</summary>
+    /// <summary>
+    /// Runs <paramref name="body"/> with a client. A long-running command, such as one that follows a workflow, has no timeout unless the
+    /// user passes <c>--timeout</c>.
+    /// </summary>
     public Task<int> RunAsync(ParseResult parsed, bool follows, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
         RunAsync(parsed, follows ? System.Threading.Timeout.InfiniteTimeSpan : DefaultTimeout, body, interrupted);
 
-    /// <summary>Runs <paramref name="body"/>, which has so long unless told otherwise.</summary>
+    /// <summary>Runs <paramref name="body"/> with a client, and with the given timeout unless the user passes <c>--timeout</c>.</summary>
     public Task<int> RunAsync(ParseResult parsed, TimeSpan patience, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
         RunAsync(parsed, limit => OptionsAsync(parsed, null, limit), patience, body, interrupted);
 
-    /// <summary>For a client of those servers, or of the ones that the command line means.</summary>
+    /// <summary>
+    /// Creates the client options for the given servers or, if they are null, for the servers that the command line selects.
+    /// </summary>
     internal Task<SwimClientOptions> OptionsAsync(ParseResult parsed, IReadOnlyList<ServerAddress>? servers, CancellationToken cancel) =>
         new ClientSetup(parsed, connection, terminal).OptionsAsync(servers, cancel);
 
-    /// <summary>For a command that sets up its client itself.</summary>
+    /// <summary>Runs a command that creates its own client options.</summary>
     internal Task<int> RunAsync(
         ParseResult parsed, Func<CancellationToken, Task<SwimClientOptions>> setUp, TimeSpan patience,
         Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
@@ -53,7 +64,8 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
             limit.CancelAfter(timeout);
             var options = await setUp(limit.Token).ConfigureAwait(false);
-            // A command that follows keeps the usual limit of a call, by which it notices that its node hangs.
+            // A longer --timeout also extends the timeout of each call. A long-running command keeps the default call timeout, because that
+            // is how it detects that its node hangs.
             if (patience != Timeout.InfiniteTimeSpan && connection.Timeout(parsed) > options.CallTimeout)
                 options = options with { CallTimeout = timeout < SwimClientOptions.TimeMax ? timeout : SwimClientOptions.TimeMax };
             using var client = new SwimClient(options);
@@ -69,7 +81,7 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
             }
         });
 
-    /// <summary>Runs a body that asks no server; it is told whether to print for programs.</summary>
+    /// <summary>Runs a command that doesn't contact a node. The body's argument is true if the output must be JSON.</summary>
     public Task<int> RunHereAsync(ParseResult parsed, Func<bool, int> body) => ReportAsync(parsed, isJson => Task.FromResult(body(isJson)));
 
     private async Task<int> ReportAsync(ParseResult parsed, Func<bool, Task<int>> body)

@@ -5,14 +5,19 @@ using Swim.Node.Configuration;
 
 namespace Swim.Cli;
 
-/// <summary>The options that every command takes: whom to ask, how to answer, how long to wait.</summary>
-/// <param name="environment">The value of an environment variable; null when it is not set.</param>
+/// <summary>
+/// Defines and reads the global options of <c>swim</c>: the nodes to connect to, the output format and the timeout. A context is a named
+/// list of node addresses that the user has saved with <c>swim context</c>.
+/// </summary>
+/// <param name="environment">Returns the value of an environment variable, or null if it isn't set.</param>
 public sealed class ConnectionOptions(Func<string, string?> environment)
 {
-    /// <summary>Names the servers where the command line does not.</summary>
+    /// <summary>The environment variable that lists the servers if the command line doesn't.</summary>
     public const string ServerVariable = "SWIM_SERVER";
 
-    /// <summary>Names the context where the command line and <see cref="ServerVariable"/> name no servers.</summary>
+    /// <summary>
+    /// The environment variable that selects a context if neither the command line nor <see cref="ServerVariable"/> selects servers.
+    /// </summary>
     public const string ContextVariable = "SWIM_CONTEXT";
 
     private readonly Option<string?> _server = new("--server", "-s")
@@ -47,10 +52,10 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
         Recursive = true,
     };
 
-    /// <summary>Where the contexts are kept; null where the environment names no place.</summary>
+    /// <summary>The file that stores the contexts, or null if the environment provides no location for it.</summary>
     public ContextFile? File { get; } = ContextFile.Of(environment);
 
-    /// <summary>Adds them to the root, and by that to every command.</summary>
+    /// <summary>Adds the options to the root command, from which every subcommand inherits them.</summary>
     public void AddTo(RootCommand root)
     {
         _context.CompletionSources.Add(_ => ContextNames());
@@ -61,7 +66,7 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     }
 
     /// <summary>True for <c>-o json</c>.</summary>
-    /// <exception cref="BadInputException">Neither text nor json.</exception>
+    /// <exception cref="BadInputException">The format is neither text nor json.</exception>
     public bool IsJson(ParseResult parsed) => parsed.GetValue(_output)?.ToUpperInvariant() switch
     {
         "JSON" => true,
@@ -69,8 +74,8 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
         _ => throw new BadInputException($"--output '{parsed.GetValue(_output)}' is not a format: use text or json."),
     };
 
-    /// <summary>The time given, or null.</summary>
-    /// <exception cref="BadInputException">Not a time.</exception>
+    /// <summary>Returns the value of <c>--timeout</c>, or null if the option is absent.</summary>
+    /// <exception cref="BadInputException">The value isn't a valid duration.</exception>
     public TimeSpan? Timeout(ParseResult parsed)
     {
         if (parsed.GetValue(_timeout) is not { } text) return null;
@@ -79,22 +84,27 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
             : throw new BadInputException($"--timeout '{text}' is not a duration: write a number with ms, s, m, h or d, such as 1m30s, more than zero and at most 7 days.");
     }
 
-    /// <summary>What to append to a command so that it asks the same servers as this one; empty where it would anyway.</summary>
+    /// <summary>
+    /// Returns the arguments to append to another command so that it connects to the same servers. The string is empty if the servers
+    /// weren't selected on the command line.
+    /// </summary>
     public string SameServers(ParseResult parsed) =>
         parsed.GetValue(_server) is { } servers ? $" -s {servers}" : parsed.GetValue(_context) is { } context ? $" --context {context}" : "";
 
-    /// <summary>True if the addresses are given as such, by option or variable.</summary>
+    /// <summary>
+    /// Returns true if the addresses come directly from <c>--server</c> or <c>SWIM_SERVER</c>, rather than from a context.
+    /// </summary>
     internal bool NamesServers(ParseResult parsed) =>
         parsed.GetValue(_server) is not null || (!NamesContext(parsed) && Variable(ServerVariable) is not null);
 
-    /// <summary>True if the command line names a context.</summary>
+    /// <summary>Returns true if the command line contains <c>--context</c>.</summary>
     internal bool NamesContext(ParseResult parsed) => parsed.GetValue(_context) is not null;
 
     /// <summary>
-    /// The addresses to ask: what the command line says, <c>--server</c> or <c>--context</c>; else what the environment says, servers before a
-    /// context; else the context in use; else the default.
+    /// Returns the addresses to connect to. The order of precedence is <c>--server</c> or <c>--context</c>, <c>SWIM_SERVER</c>,
+    /// <c>SWIM_CONTEXT</c>, the current context, and the default address.
     /// </summary>
-    /// <exception cref="BadInputException">An address is wrong, there is no such context, or the command line names both.</exception>
+    /// <exception cref="BadInputException">An address is invalid, the context doesn't exist, or both options are present.</exception>
     public IReadOnlyList<ServerAddress> Servers(ParseResult parsed)
     {
         if (parsed.GetValue(_server) is { } given)
@@ -103,15 +113,15 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
         return ContextName(parsed) is { } name ? Contexts()[name] : new SwimClientOptions().Servers;
     }
 
-    /// <summary>The context that is asked for or in use; null where there is none.</summary>
-    /// <exception cref="BadInputException">The file of contexts is wrong.</exception>
+    /// <summary>Returns the name of the requested context, or else of the current context, or null if there is neither.</summary>
+    /// <exception cref="BadInputException">The context file is invalid.</exception>
     public string? ContextName(ParseResult parsed) => parsed.GetValue(_context) ?? Variable(ContextVariable) ?? Contexts().Current;
 
-    /// <summary>The contexts that are kept.</summary>
-    /// <exception cref="BadInputException">Their file is wrong.</exception>
+    /// <summary>Reads the saved contexts.</summary>
+    /// <exception cref="BadInputException">The context file is invalid.</exception>
     public ContextSet Contexts() => File?.Read() ?? new ContextSet([]);
 
-    /// <summary>The names of all contexts, for completion; none where their file is wrong.</summary>
+    /// <summary>Returns the names of all contexts for shell completion, or no names if the context file is invalid.</summary>
     public IEnumerable<string> ContextNames()
     {
         try
@@ -120,14 +130,16 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
         }
         catch (BadInputException)
         {
-            return []; // The command itself will say so.
+            return []; // The error is reported when the user runs the command.
         }
     }
 
     private string? Variable(string name) => SettingText.Variable(environment, name);
 
-    /// <summary>The addresses in <paramref name="text"/>, separated by commas; <paramref name="source"/> is who named them.</summary>
-    /// <exception cref="BadInputException">One is wrong, or there is none.</exception>
+    /// <summary>
+    /// Parses comma-separated addresses. <paramref name="source"/> names the option or variable that they came from, for error messages.
+    /// </summary>
+    /// <exception cref="BadInputException">An address is invalid, or the list is empty.</exception>
     public static IReadOnlyList<ServerAddress> Read(string source, string text)
     {
         if (ServerAddress.TryParseList(SettingText.Clean(text), out var servers, out var faulty)) return servers;

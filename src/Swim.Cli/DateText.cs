@@ -2,11 +2,12 @@ using System.Globalization;
 
 namespace Swim.Cli;
 
-/// <summary>Reads a date of the command line.</summary>
+/// <summary>Parses dates and times that are given on the command line.</summary>
 internal static class DateText
 {
     /// <summary>
-    /// The year must come first, since 03/04 is another day in each country. Without an offset it is UTC, as lists show it.
+    /// Returns the time in Unix milliseconds (at least 1), or null if the text isn't a date. The year must come first, because 03/04 means
+    /// different days in different countries. A time without an offset is UTC, which is also how lists show times.
     /// </summary>
     public static long? UnixMsOf(string given) => given.Take(4).All(char.IsAsciiDigit)
         && DateTimeOffset.TryParse(given, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)

@@ -3,12 +3,15 @@ using Swim.Core.Workflows;
 
 namespace Swim.Cli;
 
-/// <summary>Reads the time that an option gives a command.</summary>
+/// <summary>Parses the durations in command-line options such as <c>--timeout</c>.</summary>
 public static class Duration
 {
     private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
 
-    /// <summary>Reads what <see cref="DurationText"/> reads, or seconds without a unit; false unless it is more than zero and at most 7 days.</summary>
+    /// <summary>
+    /// Parses a duration in the format of <see cref="DurationText"/>, or a number of seconds without a unit. Returns false unless the
+    /// duration is more than zero and at most 7 days.
+    /// </summary>
     public static bool TryParse(string text, out TimeSpan duration)
     {
         var isNumber = decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out _);

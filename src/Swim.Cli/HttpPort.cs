@@ -6,7 +6,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cli;
 
-/// <summary>Finds out that somebody named a node's HTTP port where its gRPC port belongs: nothing is said there that a gRPC client could read.</summary>
+/// <summary>
+/// Detects that the user gave a node's HTTP port instead of its gRPC port. A gRPC client can only report such an address as unreachable, so
+/// the CLI probes it with an HTTP request afterward to print a better error.
+/// </summary>
 internal static class HttpPort
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
@@ -15,7 +18,9 @@ internal static class HttpPort
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
-    /// <summary>A sentence with the right address where one of <paramref name="servers"/> is such a port; else null.</summary>
+    /// <summary>
+    /// Returns a message with the correct address if one of <paramref name="servers"/> is a node's HTTP port, or null otherwise.
+    /// </summary>
     public static async Task<string?> FindAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancel)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectTimeout = ConnectTimeout });

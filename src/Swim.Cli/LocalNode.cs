@@ -5,14 +5,14 @@ using Swim.Node.Configuration;
 namespace Swim.Cli;
 
 /// <summary>
-/// Where the node answers that was set up by this environment, as that of a container: on the port that it has, which its command line may have changed. A node says so in
-/// a file of its data directory.
+/// Finds the gRPC address of the node that runs in the same environment, such as the same container. The node's command line can override
+/// the port in the environment variables, so the node writes its actual address to a file in its data directory.
 /// </summary>
 internal static class LocalNode
 {
     private const string FileName = "address";
 
-    /// <summary>The node with these options answers on <paramref name="grpcPort"/>.</summary>
+    /// <summary>Records in the data directory that the node listens on <paramref name="grpcPort"/>.</summary>
     public static void Tell(NodeOptions options, int grpcPort)
     {
         try
@@ -21,11 +21,13 @@ internal static class LocalNode
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            // On a full disk the port of the environment has to do.
+            // If the disk is full, for example, `Find` falls back to the port in the environment variables.
         }
     }
 
-    /// <summary>The address of the node whose data directory is the environment's; where that says none, the one that the environment sets.</summary>
+    /// <summary>
+    /// Returns the address that is saved in the configured data directory, or else the address that the environment variables configure.
+    /// </summary>
     public static ServerAddress Find(Func<string, string?> environment)
     {
         var options = NodeSettings.Read(new Dictionary<string, string>(), environment, []);
@@ -35,12 +37,13 @@ internal static class LocalNode
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            // It has not started yet.
+            // The node hasn't started yet.
         }
 
         return AddressOf(options, options.GrpcPort);
     }
 
+    /// <summary>Returns the address to connect to. A node that is bound to all interfaces is reached through loopback.</summary>
     private static ServerAddress AddressOf(NodeOptions options, int grpcPort) => new(
         !IPAddress.TryParse(options.Bind, out var bind) || bind.Equals(IPAddress.Any) ? $"{IPAddress.Loopback}" : bind.Equals(IPAddress.IPv6Any) ? $"{IPAddress.IPv6Loopback}" : $"{bind}", grpcPort);
 }

@@ -1,8 +1,8 @@
 namespace Swim.Cli;
 
 /// <summary>
-/// Standard error of a program that runs for long: what it does not take, as on a full disk, is lost, and what comes later is written again. Without this
-/// the log of a node would end for good.
+/// A write-only stream that ignores write errors. It wraps the standard error of a long-running node, so that a temporary failure such as a
+/// full disk loses some log lines instead of stopping the logger permanently.
 /// </summary>
 internal sealed class LossyStream(Stream inner) : Stream
 {
@@ -30,7 +30,7 @@ internal sealed class LossyStream(Stream inner) : Stream
         }
         catch (IOException)
         {
-            // There is no other place to say so.
+            // There is nowhere else to report the error.
         }
     }
 

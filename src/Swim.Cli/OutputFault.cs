@@ -2,13 +2,16 @@ using Swim.Node.Platform;
 
 namespace Swim.Cli;
 
-/// <summary>Standard output that takes nothing more.</summary>
+/// <summary>Recognizes and describes failures to write to standard output.</summary>
 internal static class OutputFault
 {
-    /// <summary>True for what writing throws: every other file, and the network, has its own exceptions here. A closed output is "denied".</summary>
+    /// <summary>
+    /// Returns true for the exceptions that a write can throw. Commands convert file and network errors to other exception types, so only
+    /// output errors remain. A closed output throws <c>UnauthorizedAccessException</c>.
+    /// </summary>
     public static bool Is(Exception fault) => fault is IOException or UnauthorizedAccessException;
 
-    /// <summary>What to say of it, without the name of the command.</summary>
+    /// <summary>Returns the error message, without the <c>swim:</c> prefix.</summary>
     public static string Describe(Exception fault) =>
         HostPlatform.Current.IsDiskFull(fault) ? "The output cannot be written: the disk is full." : "The output cannot be written. Check where it goes.";
 }

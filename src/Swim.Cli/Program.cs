@@ -5,14 +5,14 @@ using Swim.Cli.Platform;
 
 using var interrupted = new CancellationTokenSource();
 
-// The first signal asks for an orderly end; the second one ends the process, which is what signals do by themselves.
+// The first signal requests a graceful shutdown. The second signal isn't suppressed, so it terminates the process.
 void Stop(PosixSignalContext signal)
 {
     signal.Cancel = !interrupted.IsCancellationRequested;
     interrupted.Cancel();
 }
 
-// Some terminals do not know their size.
+// Some terminals report a size of zero.
 static ScreenSize SizeOfWindow() => new(Console.WindowWidth > 0 ? Console.WindowWidth : 80, Console.WindowHeight > 0 ? Console.WindowHeight : 24);
 
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
@@ -36,7 +36,7 @@ catch (Exception fault) when (OutputFault.Is(fault))
     await Console.Error.WriteLineAsync($"swim: {OutputFault.Describe(fault)}");
     return ExitCode.Failed;
 }
-#pragma warning disable CA1031 // The last resort: whatever it is, it is a fault of this program, and people are told so in one line.
+#pragma warning disable CA1031 // Any other exception is a bug, which is reported in one line.
 catch (Exception fault)
 #pragma warning restore CA1031
 {

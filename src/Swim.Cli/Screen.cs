@@ -1,21 +1,23 @@
 namespace Swim.Cli;
 
-/// <summary>How large a terminal is.</summary>
-/// <param name="Columns">At least 1.</param>
-/// <param name="Rows">At least 1.</param>
+/// <summary>The size of a terminal window, in characters.</summary>
+/// <param name="Columns">The width, which is at least 1.</param>
+/// <param name="Rows">The height, which is at least 1.</param>
 public readonly record struct ScreenSize(int Columns, int Rows);
 
-/// <summary>What a terminal that somebody looks at can do.</summary>
-/// <param name="Size">Its size at the moment; changes when its window does.</param>
-/// <param name="IsPlain">True where nothing may be drawn over or coloured: lines only.</param>
-/// <param name="IsUnicode">True where it shows more than ASCII.</param>
+/// <summary>
+/// The capabilities of an interactive terminal. Commands use them to choose between live, colored output and plain lines.
+/// </summary>
+/// <param name="Size">Returns the current size, which changes when the window is resized.</param>
+/// <param name="IsPlain">True if the output must be plain lines, without colors or redrawing.</param>
+/// <param name="IsUnicode">True if the terminal can display non-ASCII characters.</param>
 public sealed record Screen(Func<ScreenSize> Size, bool IsPlain, bool IsUnicode)
 {
     private static readonly string[] LocaleVariables = ["LC_ALL", "LC_CTYPE", "LANG"];
 
     /// <summary>
-    /// A terminal as its environment describes it: plain with NO_COLOR (any value but an empty one) and where TERM is <c>dumb</c> or
-    /// missing; Unicode where the locale says UTF-8, but on the Linux console, whose font has few signs.
+    /// Detects the capabilities from environment variables. The terminal is plain if NO_COLOR is not empty, or if TERM is <c>dumb</c> or
+    /// missing. It supports Unicode if the locale is UTF-8, except on the Linux console, which has a font with few glyphs.
     /// </summary>
     public static Screen Of(Func<ScreenSize> size, Func<string, string?> environment)
     {
@@ -24,7 +26,7 @@ public sealed record Screen(Func<ScreenSize> Size, bool IsPlain, bool IsUnicode)
         return new Screen(size, isPlain, kind != "linux" && IsUtf8(environment));
     }
 
-    // The first of the three that is set decides, as POSIX has it.
+    // As POSIX specifies, the first variable that is set determines the locale.
     private static bool IsUtf8(Func<string, string?> environment)
     {
         var locale = LocaleVariables.Select(environment).FirstOrDefault(static value => !string.IsNullOrEmpty(value)) ?? "";

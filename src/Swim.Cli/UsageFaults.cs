@@ -4,10 +4,12 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Cli;
 
-/// <summary>What is wrong with a command line, with the command or option that was meant where one is near.</summary>
+/// <summary>
+/// Builds the error messages for an invalid command line. If a command or option is misspelled, the message suggests the nearest match.
+/// </summary>
 internal static class UsageFaults
 {
-    // What other tools call the same.
+    // Maps the command names of other tools to their equivalents in Swim.
     private static readonly Dictionary<string, string> Synonyms = new(StringComparer.OrdinalIgnoreCase)
     {
         ["ls"] = "list",
@@ -32,7 +34,7 @@ internal static class UsageFaults
         ["worker"] = "node",
     };
 
-    /// <summary>A sentence for each fault; none for a good command line.</summary>
+    /// <summary>Returns one message for each error, or an empty list if the command line is valid.</summary>
     public static IReadOnlyList<string> In(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
@@ -45,7 +47,7 @@ internal static class UsageFaults
             : [$"{PathOf(parsed)} needs a command: {string.Join(", ", commands)}."];
     }
 
-    /// <summary>The words one types for the command that was found: "swim keys use".</summary>
+    /// <summary>Returns the full name of the selected command, such as "swim keys use".</summary>
     public static string PathOf(ParseResult parsed)
     {
         var words = new Stack<string>();
@@ -53,7 +55,7 @@ internal static class UsageFaults
         return string.Join(' ', words.Prepend("swim"));
     }
 
-    // The parser says that something is missing, not what.
+    // The parser's own message doesn't say which argument is missing.
     private static IReadOnlyList<string> OfArguments(ParseResult parsed)
     {
         var result = parsed.CommandResult;
@@ -61,7 +63,7 @@ internal static class UsageFaults
         return missing.Count > 0 && parsed.Errors.Count > 0 ? [$"{PathOf(parsed)} needs {string.Join(" and ", missing)}."] : [.. parsed.Errors.Select(error => TextOf(error, parsed)).Distinct()];
     }
 
-    // What this program found wrong is said as it is, what the parser did in our words.
+    // Rewords the parser's built-in messages. Messages from Swim's own validators are returned unchanged.
     private static string TextOf(ParseError error, ParseResult parsed)
     {
         if (parsed.UnmatchedTokens.FirstOrDefault(word => error.Message.Contains($"'{word}'", StringComparison.Ordinal)) is { } stray && error.SymbolResult is CommandResult)
@@ -77,7 +79,8 @@ internal static class UsageFaults
         return Synonyms.TryGetValue(word, out var meant) && commands.Contains(meant) ? $" Did you mean '{meant}'?" : NearestName.Suggest(word, commands);
     }
 
-    // The parser takes an unknown option for an argument where there is room for one. After a "--" it is meant so.
+    // The parser accepts an unknown option as a positional argument if the command has room for one. That is almost always a typo, unless
+    // the command line contains "--". Negative numbers aren't options.
     private static List<string> StrayOptions(ParseResult parsed)
     {
         if (parsed.Tokens.Any(static token => token.Type == TokenType.DoubleDash)) return [];
@@ -97,7 +100,7 @@ internal static class UsageFaults
         var suggestion => suggestion,
     };
 
-    // Without the dashes, which all have in common.
+    // The leading dashes are ignored, because they would make all options look similar.
     private static string Suggest(string word, IEnumerable<string> options) =>
         NearestName.Of(word.TrimStart('-'), options.Select(static option => option[2..])) is { } nearest ? $" Did you mean '--{nearest}'?" : "";
 }

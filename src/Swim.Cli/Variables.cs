@@ -4,17 +4,20 @@ using Swim.Node.Configuration;
 namespace Swim.Cli;
 
 /// <summary>
-/// The environment as files of variables fill it. A variable of ours is found although the file put a byte order mark, an <c>export</c>, a space or a quote
-/// before its name, or wrote that in small letters.
+/// Reads environment variables, and tolerates the mistakes that env files introduce. A <c>SWIM_</c> variable is found even if its name is
+/// in lowercase, or is preceded by a byte order mark, <c>export</c>, a space or a quote.
 /// </summary>
 public static class Variables
 {
     private const string Prefix = "SWIM_";
 
-    // What is left of a byte order mark of UTF-8 and of UTF-16.
+    // A UTF-8 byte order mark decodes to the first character, and a UTF-16 mark to the second.
     private static readonly char[] Marks = ['\uFEFF', '\uFFFD'];
 
-    /// <summary>Reads one of <paramref name="all"/>, names and values; null when it is not there. A name that is right goes before one that is nearly so.</summary>
+    /// <summary>
+    /// Returns a function that looks up a variable by name, and returns null if it isn't set. An exact match takes precedence over a
+    /// corrected name.
+    /// </summary>
     public static Func<string, string?> Of(IDictionary all)
     {
         var ours = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);

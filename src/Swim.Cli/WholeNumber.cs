@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace Swim.Cli;
 
-/// <summary>Reads the value of an option that is a whole number.</summary>
+/// <summary>A parser for integer options that gives clearer error messages than the default parser.</summary>
 internal static class WholeNumber
 {
-    /// <summary>The number; 0, with an error that says what to give, where it is none.</summary>
+    /// <summary>Returns the number. If the value isn't a valid integer, adds a parse error and returns 0.</summary>
     public static int Read(ArgumentResult given)
     {
         var text = given.Tokens[0].Value;

@@ -4,8 +4,8 @@ using Swim.V1;
 namespace Swim.EntityFrameworkCore;
 
 /// <summary>
-/// Writes and reads the rows of <c>db.Cancel</c>. Such a row has a request without a document, so the table needs no new column. A relay
-/// before version 0.5 submits it as a workflow. Every node refuses that, and so the row stays for a newer relay.
+/// Encodes <c>db.Cancel</c> calls as outbox rows. A cancellation is stored as a submission request without a document, so the table needs
+/// no new column. A relay before version 0.5 submits such a row as a workflow. Every node rejects that, so the row stays for a newer relay.
 /// </summary>
 internal static class CancelRows
 {
@@ -16,10 +16,13 @@ internal static class CancelRows
 
     public static bool IsCancel(SubmitWorkflowRequest request) => request is { Document.Length: 0, Format: OlderNodes.NewJson };
 
-    /// <summary>The key of a row whose caller has given none.</summary>
+    /// <summary>Returns the idempotency key for a row that was enqueued without a key.</summary>
     public static string DrawnKeyOf(Guid row) => $"outbox-{row:N}";
 
-    /// <summary>True if the request of that row needs a call ID, by which a cancel knows it even if it arrives first.</summary>
+    /// <summary>
+    /// Returns true if a cancellation by key can apply to the row's request. Such a request needs a call ID, which orders it relative to
+    /// the cancellation even if the cancellation arrives first.
+    /// </summary>
     public static bool MayReach(SubmitWorkflowRequest request, Guid row) =>
         request is { After.Length: 0, IdempotencyKey.Length: > 0 } && request.IdempotencyKey != DrawnKeyOf(row);
 

@@ -3,10 +3,13 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Swim.EntityFrameworkCore;
 
-/// <summary>Tells the outbox tables of different databases apart, without a connection and without the secrets of one.</summary>
+/// <summary>
+/// Derives a string that identifies the outbox table of one database, without opening a connection and without including credentials. It
+/// matches a commit to the relay that reads the same table.
+/// </summary>
 internal static class DatabaseName
 {
-    // Providers rewrite a connection string with other synonyms once it is used, so only the values count.
+    // A provider may rewrite a connection string with different synonyms after its first use, so only the values are compared.
     private static readonly string[][] Parts =
     [
         ["host", "server", "data source", "datasource", "filename", "address", "addr", "network address"],
@@ -24,7 +27,7 @@ internal static class DatabaseName
         }
         catch (ArgumentException)
         {
-            // A provider may have a syntax of its own. Its databases then look alike.
+            // A provider may use its own syntax. All its databases then get the same name.
         }
 
         var place = Parts.Select(names => Array.Find(names, connection.ContainsKey)).OfType<string>().Select(name => connection[name]);

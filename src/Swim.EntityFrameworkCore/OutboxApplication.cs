@@ -9,8 +9,9 @@ using Swim.EntityFrameworkCore.Writing;
 namespace Swim.EntityFrameworkCore;
 
 /// <summary>
-/// An application that has called <c>AddOutbox</c>. A context that does not know the application's services finds it here, since EF Core
-/// gives them neither to one that is made with <c>new</c> nor to one with only <c>OnConfiguring</c>.
+/// The outbox services of one application that has called <c>AddOutbox</c>: its writer, its relays and its view of the cluster. Running
+/// applications are also registered in a static table. That is how a context finds them if it was created with <c>new</c> or is configured
+/// only in <c>OnConfiguring</c>, because EF Core gives such a context no application services.
 /// </summary>
 internal sealed class OutboxApplication : IHostedService, IDisposable
 {
@@ -34,10 +35,13 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
 
     public OutboxWriter Writer => field ??= new OutboxWriter(_services, Relays) { TagFor = TagFor };
 
-    // A tool without a host would have to guess its environment, and a wrong guess would strand its rows.
+    // A tool without a host would have to guess its environment, and no relay would take rows that have the wrong tag.
     private bool KnowsItsPlace => Cluster.View.HasNode || _services.GetService<IHostEnvironment>() is not null;
 
-    /// <summary>Gives the writer of the application that relays such contexts. Among several, the database decides.</summary>
+    /// <summary>
+    /// Returns the writer of the running application that relays this type of context, or null. If there are several, the application that
+    /// relays the context's database is preferred.
+    /// </summary>
     public static OutboxWriter? WriterFor(DbContext db)
     {
         var all = Running.Where(one => one.Value.Exists(type => type.IsInstanceOfType(db))).Select(static one => one.Key).ToList();
@@ -45,13 +49,14 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
         return all.FindAll(one => one.Relays.Has(database)) is [var relaying] ? relaying.Writer : all.FirstOrDefault()?.Writer.Borrowed();
     }
 
-    // A host creates all its services before it starts one, so the first of them can enqueue.
+    // This is a hosted service only to be created early. A host creates all its services before it starts any, so even the first service
+    // can enqueue.
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => Running.Remove(this);
 
-    // The rows of a context without a relay are left to another program, whose cluster is not known here.
+    // Rows of a context without a relay get no tag, because another program relays them, and its cluster isn't known here.
     private RowTag? TagFor(DbContext db) => KnowsItsPlace && _contexts.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.EntityFrameworkCore;
 
-/// <summary>What a relay tells its program's operator.</summary>
+/// <summary>The log messages of the transactional outbox.</summary>
 internal static partial class OutboxLog
 {
     [LoggerMessage(2030, LogLevel.Error, "The outbox of {Context} cannot be read. Trying again")]

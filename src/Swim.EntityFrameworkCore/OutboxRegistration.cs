@@ -144,5 +144,5 @@ public static class OutboxRegistration
     }
 }
 
-/// <summary>One call of <c>AddOutbox</c>.</summary>
+/// <summary>The registration that <c>AddOutbox</c> creates for one type of context.</summary>
 internal sealed record OutboxSetup(Type Context, OutboxOptions Options);

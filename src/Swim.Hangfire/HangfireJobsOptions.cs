@@ -74,5 +74,5 @@ public sealed class HangfireJobsOptions
     }
 }
 
-/// <summary>One call of <c>Serve</c>.</summary>
+/// <summary>The workers and queues of one <c>Serve</c> call, which corresponds to one Hangfire server.</summary>
 internal sealed record ServerSetup(int Workers, IReadOnlyList<string> Queues);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Hangfire;
 
+/// <summary>The log messages of the Hangfire adapter.</summary>
 internal static partial class HangfireLog
 {
     public const string Category = "Swim.Hangfire";

@@ -8,7 +8,10 @@ using Swim.Node.Disk;
 
 namespace Swim.Cli.Backups;
 
-/// <summary><c>swim backup</c>: the file appears under its name only when it is whole, and has been read back.</summary>
+/// <summary>
+/// Implements <c>swim backup</c>, which downloads a backup of the running cluster. The backup is written to a temporary file, and gets its
+/// final name only after it has been read back and verified.
+/// </summary>
 internal static class BackupCommand
 {
     public static Command Create(CommandRunner runner)
@@ -38,7 +41,7 @@ internal static class BackupCommand
     {
         if (run.Terminal.OutScreen is not null) throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
         await using var output = run.Terminal.OutBytes();
-        // The console's stream drops what a pipe no longer takes, and reports nothing.
+        // The console stream silently discards writes to a closed pipe, so the closure has to be detected separately.
         var closed = run.Terminal.OutClosed();
         using var over = CancellationTokenSource.CreateLinkedTokenSource(limit, closed);
         try
@@ -56,10 +59,10 @@ internal static class BackupCommand
     private static async Task<Written> WriteToFileAsync(CommandRun run, string path, bool skips, CancellationToken limit)
     {
         if (path.Length == 0 || Directory.Exists(path)) throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
-        // The finished file would take the device's place.
+        // Renaming the finished file would replace the device.
         if (Path.GetDirectoryName(Path.GetFullPath(path)) is "/dev" or "/dev/fd")
             throw new BadInputException($"{path} is a device. Give - to write to standard output.");
-        // Two backups to one name must not write into one file.
+        // The process ID keeps two concurrent backups with the same name from writing to the same file.
         var temporary = $"{path}.{Environment.ProcessId}.partial";
         try
         {

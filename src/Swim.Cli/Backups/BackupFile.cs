@@ -6,11 +6,14 @@ using Swim.Core.Cells;
 
 namespace Swim.Cli.Backups;
 
-/// <summary>A backup file that was read to its end and is whole, with the checksum that <c>sha256sum</c> prints too.</summary>
+/// <summary>
+/// A backup file that has been read completely and verified, together with the checksum that <c>sha256sum</c> would print for it. <c>swim
+/// backup</c> and <c>swim restore</c> both use it.
+/// </summary>
 internal sealed record BackupFile(CheckedBackup Backup, string Sha256)
 {
-    /// <summary>Reads an open file from its beginning.</summary>
-    /// <exception cref="BackupException">It is not whole.</exception>
+    /// <summary>Reads and verifies a file that is positioned at its start, and shows a progress bar meanwhile.</summary>
+    /// <exception cref="BackupException">The file is incomplete or damaged.</exception>
     public static BackupFile Check(FileStream file, Terminal terminal, CancellationToken cancel)
     {
         using var bar = new ProgressBar(terminal, "Checking");
@@ -20,14 +23,16 @@ internal sealed record BackupFile(CheckedBackup Backup, string Sha256)
         return new BackupFile(backup, Convert.ToHexStringLower(hash.Hash!));
     }
 
-    /// <summary>Gives what is told how many bytes of a file were read, and ends the work once it is cancelled.</summary>
+    /// <summary>
+    /// Returns a callback that takes the number of bytes read so far. It updates the progress bar, and throws if the command was cancelled.
+    /// </summary>
     public static Action<long> Follow(ProgressBar bar, long length, CancellationToken cancel) => read =>
     {
         cancel.ThrowIfCancellationRequested();
         bar.Report((double)read / length);
     };
 
-    /// <summary>What all commands print of it for programs.</summary>
+    /// <summary>Returns the JSON properties that all backup commands print.</summary>
     public JsonObject ToJson(string path) => new()
     {
         ["file"] = path,
@@ -37,7 +42,7 @@ internal sealed record BackupFile(CheckedBackup Backup, string Sha256)
         ["sha256"] = Sha256,
     };
 
-    /// <summary>The same for people.</summary>
+    /// <summary>Returns the table rows that all backup commands print.</summary>
     public TextTable ToTable(string path)
     {
         var table = new TextTable("file", $"{Printable.Line(path)}, {MemoryShares.Text(Backup.Bytes)}");

@@ -3,7 +3,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Backups;
 
-/// <summary><c>swim cluster resume</c>: ends the pause that follows a restore.</summary>
+/// <summary>Implements <c>swim cluster resume</c>. A restored cluster starts paused, and this command ends the pause.</summary>
 internal static class ClusterCommand
 {
     public static Command Create(CommandRunner runner)

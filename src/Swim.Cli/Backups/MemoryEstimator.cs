@@ -6,16 +6,16 @@ using Swim.Core.Schedules;
 
 namespace Swim.Cli.Backups;
 
-/// <summary>The heap that a backup needs.</summary>
+/// <summary>The heap size that is needed to restore a backup.</summary>
 /// <param name="MinimumBytes">Enough to restore the backup and to start a node from it.</param>
 /// <param name="RecommendedBytes">Enough for that node to accept new work too.</param>
 internal sealed record MemoryNeed(long MinimumBytes, long RecommendedBytes);
 
 /// <summary>
-/// Measures one backup with a node's own memory accounting. It loads only a few buckets at a time, so it also works on a machine that is
-/// too small for the restore.
+/// Estimates the heap size that restoring one backup requires, by using a node's own memory accounting. It loads only a few buckets at a
+/// time, so it also works on a machine that is too small for the restore.
 /// </summary>
-/// <param name="availableBytes">The memory of this process.</param>
+/// <param name="availableBytes">The memory that is available to this process.</param>
 internal sealed class MemoryEstimator(long availableBytes)
 {
     private const long SmallestHeapBytes = 64 << 20;
@@ -30,7 +30,7 @@ internal sealed class MemoryEstimator(long availableBytes)
     private readonly CellStore _store = Restore.CreateStore(availableBytes);
     private readonly List<Bucket> _loaded = [];
 
-    // The archived workflows of the current bucket.
+    // The archived workflows of the current bucket, each with the root of its tree and its size.
     private readonly Dictionary<WorkflowId, (WorkflowId Root, long Bytes)> _archived = [];
     private long _heldBytes;
     private long _savedBytes;
@@ -79,6 +79,9 @@ internal sealed class MemoryEstimator(long availableBytes)
         _archived[cell.Key.Workflow] = (root, bytes + HeldMemory.Of(cell));
     }
 
+    /// <summary>
+    /// Removes the bucket's finished workflows, which a restore would archive, and loads the rest as a running node would.
+    /// </summary>
     private void FinishBucket()
     {
         if (_loaded is not [.., { Number: not Buckets.System } bucket]) return;
@@ -107,6 +110,7 @@ internal sealed class MemoryEstimator(long availableBytes)
         _largestBucketBytes = Math.Max(_largestBucketBytes, bucket.Workflows.Sum(static workflow => workflow.HeldBytes));
     }
 
+    /// <summary>Adds the memory of the loaded buckets to the totals, and releases the buckets.</summary>
     private void Unload()
     {
         _heldBytes += Memory.Bytes;

@@ -4,8 +4,8 @@ using Swim.Cli.Output;
 namespace Swim.Cli.Backups;
 
 /// <summary>
-/// Shows on standard error how far a long job is: a bar that is taken away at the end, or a line for each tenth on a plain terminal.
-/// Nothing where standard error is no terminal.
+/// Shows the progress of a long operation on standard error. An interactive terminal gets a bar that is erased at the end, and a plain
+/// terminal gets one line for every 10%. Nothing is shown if standard error is redirected.
 /// </summary>
 internal sealed class ProgressBar(Terminal terminal, string doing) : IProgress<double>, IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class ProgressBar(Terminal terminal, string doing) : IProgress<d
     private long _painted;
     private int _tenths;
 
-    /// <summary>From 0 to 1.</summary>
+    /// <summary>Reports the progress as a fraction from 0 to 1.</summary>
     public void Report(double value)
     {
         if (terminal.ErrorScreen is not { } screen) return;

@@ -9,7 +9,10 @@ using Swim.Node.Hosting;
 
 namespace Swim.Cli.Backups;
 
-/// <summary><c>swim restore</c>: checks the whole file, and only then writes the directory. It asks no node.</summary>
+/// <summary>
+/// Implements <c>swim restore</c>, which creates the data directory of a new cluster's first node from a backup file. It verifies the whole
+/// file before it writes anything, and doesn't contact a node.
+/// </summary>
 internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
 {
     private readonly Argument<string> _file = new("FILE") { Description = "Backup file created by 'swim backup'." };
@@ -67,12 +70,12 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
     {
         if (parsed.GetValue(_data) is not { } data || parsed.GetValue(_cluster) is not { } cluster)
             throw new BadInputException("Give --data DIR and --cluster NAME for the new cluster, or --check to check the file only.");
-        // As 'swim node' reads them, or it would find another name.
+        // The values are cleaned in the same way as in `swim node`, which would otherwise arrive at different names.
         var node = new NodeOptions { DataDirectory = SettingText.Clean(data), Cluster = SettingText.Clean(cluster) };
         return node.Validate().FirstOrDefault() is { } fault ? throw new BadInputException(fault) : node;
     }
 
-    // Without a directory it only checks.
+    // If `directory` is null, only verifies the file and measures its memory requirement.
     private (BackupFile File, Restored? Restored, MemoryNeed? Need) Restore(
         string path, RestoredDirectory? directory, CancellationToken cancel)
     {

@@ -8,8 +8,8 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// <c>swim bulk</c>: one action on many workflows. It first lists them with a code; given that code, it acts only on workflows
-/// of that list.
+/// Implements <c>swim bulk</c>, which applies one action to all workflows that match a filter. By default it only prints a preview and a
+/// confirmation code. When it is run again with that code, it acts only on workflows that were in the preview.
 /// </summary>
 internal sealed class BulkCommand(WorkflowFilter filter)
 {
@@ -73,7 +73,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         return [.. list.Workflows.Where(workflow => Applies(action, workflow))];
     }
 
-    // What somebody cancelled is retried only if --state asks for it.
+    // A cancelled workflow is retried only if --state includes it explicitly.
     private static WorkflowState[] StatesFor(string action) => action switch
     {
         "retry" => [WorkflowState.Failed, WorkflowState.Partial],
@@ -81,6 +81,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         _ => [WorkflowState.Running],
     };
 
+    /// <summary>Returns true if the action makes sense for the workflow. Child workflows are never acted on directly.</summary>
     private static bool Applies(string action, WorkflowSummary workflow) => workflow.ParentId.Length == 0 && action switch
     {
         "retry" => Unsuccessful.Contains(workflow.State) || (workflow.State == WorkflowState.Running && workflow.TasksFailed > 0),
@@ -120,6 +121,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         });
     }
 
+    /// <summary>Calls the API for one workflow. The pause request only carries the namespace, ID and reason for all actions.</summary>
     private static System.Threading.Tasks.Task CallAsync(
         SwimClient client, string action, PauseWorkflowRequest one, CancellationToken stop) =>
         action switch

@@ -6,8 +6,9 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// Maps a confirmation code of <c>swim bulk</c> back to the workflows of its preview, so that later matches neither invalidate the code nor
-/// are affected. A code is a hash of the action and the IDs, followed by their count.
+/// Maps a confirmation code of <c>swim bulk</c> back to the workflows of its preview, so that workflows that start to match later neither
+/// invalidate the code nor are affected by the action. A code is a hash of the action and the IDs, followed by their count. Each preview is
+/// cached in a file for a day.
 /// </summary>
 internal sealed class BulkPreviews(string action, Func<string, string?> environment)
 {
@@ -44,7 +45,7 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
             || !int.TryParse(code.AsSpan(HashDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var count))
             throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. List it again without --confirm.");
 
-        // Without the file, the earliest matches are the best guess. The hash tells whether it is right.
+        // Without the cached file, the earliest matches are the best guess at the preview. The hash then verifies the guess.
         var ids = Load(code) ?? IdsOf(matches.OrderBy(static one => Math.Max(one.CreatedUnixMs, one.FinishedUnixMs)).Take(count));
         if (CodeOf(ids) != code)
             throw new BadInputException(

@@ -4,7 +4,7 @@ using Swim.Client;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim cancel</c>: asks for the end of a workflow.</summary>
+/// <summary>Implements <c>swim cancel</c>, which cancels a workflow by its ID, or all open workflows that have a job key.</summary>
 internal static class CancelCommand
 {
     public static Command Create(CommandRunner runner)

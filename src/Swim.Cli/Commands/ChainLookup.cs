@@ -4,7 +4,8 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// Looks up a run's chain for a command's output. The command has already done its work, so a failed lookup doesn't fail the command.
+/// Looks up a run's chain for a command's output. A chain is a series of runs of a workflow method, in which each run continued as the
+/// next. The command has already done its work, so a failed lookup doesn't fail the command.
 /// </summary>
 internal static class ChainLookup
 {
@@ -19,7 +20,9 @@ internal static class ChainLookup
     public static async Task<string> NewestIdAsync(CommandRun run, string id, string @namespace, CancellationToken cancel) =>
         (await FindAsync(run, id, @namespace, cancel).ConfigureAwait(false))?.NewestId ?? id;
 
-    /// <summary>Returns the chain with the newest run according to the first run, because a run in the middle may not know it.</summary>
+    /// <summary>
+    /// Returns the chain with its newest run as recorded by the first run, because a run in the middle may not know the newest run.
+    /// </summary>
     public static async Task<WorkflowChain?> WithNewestAsync(
         CommandRun run, WorkflowChain? chain, string @namespace, CancellationToken cancel)
     {

@@ -4,7 +4,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim completion</c>, and <c>swim complete</c>, which its scripts ask.</summary>
+/// <summary>
+/// Implements <c>swim completion</c>, which prints a shell completion script, and the hidden <c>swim complete</c> command that those
+/// scripts call.
+/// </summary>
 internal static class CompletionCommand
 {
     public static Command Create(CommandRunner runner, Terminal terminal)
@@ -23,7 +26,9 @@ internal static class CompletionCommand
         return command;
     }
 
-    /// <summary>The hidden command behind the scripts: a line for each word that may come next, with a tab before what it means.</summary>
+    /// <summary>
+    /// Creates the hidden command that the scripts call. It prints one line for each candidate: the word, a tab and a description.
+    /// </summary>
     public static Command CreateAnswering(Terminal terminal, RootCommand root)
     {
         var command = new Command("complete", "Prints the completions for a partial command line.") { Hidden = true };

@@ -7,7 +7,7 @@ using Swim.Node.Configuration;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim context</c>: names for the clusters one works with.</summary>
+/// <summary>Implements <c>swim context</c>, which manages contexts. A context is a saved name for the addresses of a cluster.</summary>
 internal sealed class ContextCommand(CommandRunner runner, ConnectionOptions connection, Terminal terminal)
 {
     public Command Create()
@@ -81,6 +81,7 @@ internal sealed class ContextCommand(CommandRunner runner, ConnectionOptions con
         return command;
     }
 
+    /// <summary>Reads the context file, applies the change, saves the file, and prints the message that the change returned.</summary>
     private Task<int> Change(ParseResult parsed, Func<ContextSet, string> change) => runner.RunHereAsync(parsed, isJson =>
     {
         var file = connection.File ?? throw new BadInputException("There is no directory for contexts. Set XDG_CONFIG_HOME or HOME.");

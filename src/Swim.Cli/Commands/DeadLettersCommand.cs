@@ -6,8 +6,9 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// <c>swim dead-letters</c>: what has failed for good. It is a view and no queue: a copy of a task would get a new idempotency key, and
-/// pay twice.
+/// Implements <c>swim dead-letters</c>, which lists tasks and compensations that have failed permanently. The list is derived from the
+/// failed workflows. It isn't a separate queue, because a copy of a task would get a new idempotency key and could repeat an effect such as
+/// a payment.
 /// </summary>
 internal sealed class DeadLettersCommand(SwimClient client, string space, int limit)
 {
@@ -50,7 +51,8 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         if (found.Incomplete) writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
     }
 
-    // Stray effects are the only letters of runs that have succeeded. There may be millions of those, so the owners search by the code.
+    // A run that succeeded has dead letters only if it has a stray effect: a step that succeeded after its workflow method had stopped
+    // waiting for it. There may be millions of successful runs, so the nodes filter them by error code.
     private static async Task<DeadLetters> FindAllAsync(SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
     {
         if (request.States.Count > 0) return await SearchAsync(request).ConfigureAwait(false);
@@ -75,6 +77,8 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
             foreach (var summary in page.Workflows.Where(HasLetters).TakeWhile(_ => !IsFull))
                 await AddAsync(summary, summary.WorkflowId, "", cancel).ConfigureAwait(false);
             _found.Incomplete |= page.Incomplete || IsFull;
+
+            // A page token that doesn't advance would cause an endless loop.
             request.PageToken = page.NextPageToken == request.PageToken ? "" : page.NextPageToken;
         }
         while (request.PageToken.Length > 0 && !IsFull);
@@ -85,12 +89,12 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         summary.TasksFailed > 0 || summary.State == WorkflowState.Failed || summary.Rollback is { Failed: > 0 } or { Unknown: > 0 }
         || summary is { State: WorkflowState.Succeeded, Rollback.Owed: > 0 };
 
-    // False where it has no task that failed.
+    // Adds the failures of a workflow and, recursively, of its children. Returns false if the workflow has no failed task.
     private async Task<bool> AddAsync(WorkflowSummary top, string id, string path, CancellationToken cancel)
     {
         if (await TryGetAsync(id, cancel).ConfigureAwait(false) is not { } workflow) return false;
         if (workflow.Rollback is { } rollback) Add(top, rollback);
-        // A timeout cancels the tasks that it ends.
+        // A task that timed out is cancelled instead of failed, so it is recognized by its error code.
         var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed || task.Error?.Code == "TIMEOUT").ToList();
         foreach (var task in failed.TakeWhile(_ => !IsFull))
         {
@@ -111,7 +115,7 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
 
     private void Add(WorkflowSummary top, string task, string state, Error? error)
     {
-        // A task whose effect is unknown has its letter already.
+        // A task with an unknown effect was already listed with the rollback.
         if (IsFull || (state == "FAILED" && _unknown.Contains((top.WorkflowId, task)))) return;
         if (state == "UNKNOWN") _unknown.Add((top.WorkflowId, task));
         _found.Letters.Add(new DeadLetter
@@ -125,7 +129,7 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         });
     }
 
-    // It may have been deleted since it was listed.
+    // Returns null if the workflow was deleted after it was listed.
     private async Task<Workflow?> TryGetAsync(string id, CancellationToken cancel)
     {
         try

@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Implements <c>swim discard</c>.</summary>
+/// <summary>Implements <c>swim discard</c>, which removes a signal that a workflow method hasn't received yet.</summary>
 internal static class DiscardCommand
 {
     public static Command Create(CommandRunner runner)

@@ -4,7 +4,10 @@ using Swim.Node.Documents;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The argument that names a workflow document, and its format.</summary>
+/// <summary>
+/// Adds the <c>FILE</c> argument and the <c>--format</c> option to a command, and reads the workflow document that they specify, together
+/// with the documents that it includes.
+/// </summary>
 internal sealed class DocumentFile
 {
     private const int BytesMax = 16 * 1024 * 1024;
@@ -24,16 +27,19 @@ internal sealed class DocumentFile
         command.Add(_format);
     }
 
-    /// <summary>The file's name as it was given.</summary>
+    /// <summary>Returns the file name as the user typed it.</summary>
     public string Name(ParseResult parsed) => parsed.GetRequiredValue(_file);
 
-    /// <summary>The text.</summary>
-    /// <exception cref="BadInputException">It cannot be read.</exception>
+    /// <summary>Reads the document's text from the file or from standard input.</summary>
+    /// <exception cref="BadInputException">The document can't be read.</exception>
     public Task<string> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel) =>
         Name(parsed) == "-" ? TextAsync(terminal.In(), "Standard input", cancel) : ReadFileAsync(Name(parsed), cancel);
 
-    /// <summary>The files that <c>run</c> names in the document and in those. The node reports a missing one, with its place.</summary>
-    /// <exception cref="BadInputException">One cannot be read.</exception>
+    /// <summary>
+    /// Reads the files that the document's <c>run</c> tasks refer to, recursively, and returns their text by path. A missing file is
+    /// skipped, because the node reports it with its position in the document.
+    /// </summary>
+    /// <exception cref="BadInputException">A file can't be read, or the files are too large in total.</exception>
     public async Task<Dictionary<string, string>> IncludedAsync(ParseResult parsed, string document, CancellationToken cancel)
     {
         var found = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -53,12 +59,12 @@ internal sealed class DocumentFile
         return found;
     }
 
-    // In other engines 'run' names a program.
+    // In other engines, 'run' names a program. The extension check avoids uploading such a file.
     private static bool IsDocument(string file) =>
         Path.GetExtension(file).ToLowerInvariant() is ".yaml" or ".yml" or ".json" && File.Exists(file);
 
-    /// <summary>yaml or json.</summary>
-    /// <exception cref="BadInputException">It is neither.</exception>
+    /// <summary>Returns "yaml" or "json", from <c>--format</c> or else from the file extension.</summary>
+    /// <exception cref="BadInputException">The <c>--format</c> value is invalid.</exception>
     public string Format(ParseResult parsed) => parsed.GetValue(_format)?.ToLowerInvariant() switch
     {
         "yaml" or "yml" => "yaml",
@@ -67,8 +73,8 @@ internal sealed class DocumentFile
         _ => WorkflowDocument.FormatOf(Name(parsed)),
     };
 
-    /// <summary>The text of a file.</summary>
-    /// <exception cref="BadInputException">It cannot be read, is too large, or is in an encoding that does not say which one it is.</exception>
+    /// <summary>Reads a text file.</summary>
+    /// <exception cref="BadInputException">The file can't be read, is too large, or has an encoding that can't be detected.</exception>
     internal static async Task<string> ReadFileAsync(string path, CancellationToken cancel)
     {
         try
@@ -82,7 +88,7 @@ internal sealed class DocumentFile
         }
     }
 
-    /// <summary>The text of a stream; <paramref name="name"/> is what messages call it.</summary>
+    /// <summary>Reads a stream as text. Error messages refer to the stream as <paramref name="name"/>.</summary>
     /// <exception cref="BadInputException">As for <see cref="ReadFileAsync"/>.</exception>
     internal static async Task<string> TextAsync(Stream stream, string name, CancellationToken cancel)
     {

@@ -3,9 +3,12 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The arguments and options that make a submission, shared by <c>submit</c> and <c>run</c>.</summary>
+/// <summary>
+/// Defines the arguments and options that <c>swim submit</c> and <c>swim run</c> share, and builds the submission request from them.
+/// </summary>
 internal sealed class DocumentSource
 {
+    /// <summary>The order matches the values of <c>AckLevel</c>, starting at 1.</summary>
     private static readonly string[] AckWords = ["hinted", "local", "k", "all"];
 
     private readonly DocumentFile _document;
@@ -40,8 +43,8 @@ internal sealed class DocumentSource
 
     public Option<string> Namespace { get; } = NamespaceOption.Create();
 
-    /// <summary>The request that the command line asks for.</summary>
-    /// <exception cref="BadInputException">A file cannot be read, or an option is wrong.</exception>
+    /// <summary>Reads the document and its input, and builds the request.</summary>
+    /// <exception cref="BadInputException">A file can't be read, or an option is invalid.</exception>
     public async Task<SubmitWorkflowRequest> ReadAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
         var terminal = run.Terminal;

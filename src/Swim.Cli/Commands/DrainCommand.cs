@@ -6,12 +6,12 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim drain</c>: lets a node finish what it runs and take nothing new.</summary>
+/// <summary>Implements <c>swim drain</c>, which lets a node finish its running tasks and stops it from accepting new ones.</summary>
 internal sealed class DrainCommand
 {
     private static readonly TimeSpan PollWait = TimeSpan.FromSeconds(5);
 
-    // A node may answer early; asking again at once would keep both busy.
+    // A node may respond before the wait is over, and polling again immediately would keep both sides busy.
     private static readonly TimeSpan PauseBetween = TimeSpan.FromMilliseconds(50);
 
     private readonly Option<bool> _cancel = new("--cancel") { Description = "Cancels draining: the node accepts tasks again." };
@@ -62,7 +62,7 @@ internal sealed class DrainCommand
         }
     }
 
-    // Draining is asked for again each time, so a node that restarted meanwhile drains too.
+    // Every poll requests draining again, so a node that restarts in the meantime is drained too.
     private static async Task<DrainResponse> UntilIdleAsync(SwimClient node, DrainResponse answer, CancellationToken cancel)
     {
         var request = new DrainRequest { WaitMs = (int)PollWait.TotalMilliseconds };

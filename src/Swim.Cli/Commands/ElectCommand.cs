@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim elect</c>: where a centre would be best.</summary>
+/// <summary>Implements <c>swim elect</c>, which recommends the best node to act as the central scheduler.</summary>
 internal static class ElectCommand
 {
     public static Command Create(CommandRunner runner)

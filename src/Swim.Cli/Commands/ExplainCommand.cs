@@ -6,7 +6,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim explain</c>: why tasks do not run.</summary>
+/// <summary>Implements <c>swim explain</c>, which shows why a workflow's tasks aren't running.</summary>
 internal static class ExplainCommand
 {
     public static Command Create(CommandRunner runner)

@@ -5,7 +5,7 @@ using Swim.Client.Jobs;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim get</c>: shows one workflow.</summary>
+/// <summary>Implements <c>swim get</c>, which shows a workflow or, depending on the options, its input, one task or one step.</summary>
 internal sealed class GetCommand
 {
     private readonly Command _command = new("get", "Shows a workflow: its tasks or steps, state and output.");
@@ -72,7 +72,7 @@ internal sealed class GetCommand
             var request = new V1.GetInputRequest { Namespace = space, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
             var input = await run.AskAsync(run.Client.GetInputAsync(request, limit)).ConfigureAwait(false);
             run.Print(input, WorkflowText.WriteInput);
-            // Standard output stays one JSON value.
+            // The headers go to standard error, so that standard output remains a single JSON value.
             if (!run.IsJson) WorkflowText.WriteHeaders(run.Terminal.Error, input);
         }
         else if (task.Length > 0)

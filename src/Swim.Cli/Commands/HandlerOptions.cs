@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The options for headers and a failure handler, which submissions and schedules share.</summary>
+/// <summary>The <c>--header</c> and <c>--failure-handler</c> options, which submissions and schedules share.</summary>
 internal sealed class HandlerOptions
 {
     private readonly Option<string[]> _headers =

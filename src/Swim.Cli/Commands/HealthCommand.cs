@@ -6,7 +6,9 @@ using Swim.Client;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim health</c>: whether one node serves, told by the exit code: what a container's health check runs.</summary>
+/// <summary>
+/// Implements <c>swim health</c>, which reports through its exit code whether a node is ready. It is meant for container health checks.
+/// </summary>
 internal static class HealthCommand
 {
     public static Command Create(CommandRunner runner, Terminal terminal)
@@ -30,7 +32,7 @@ internal static class HealthCommand
         return status.Ready ? ExitCode.Ok : ExitCode.Unreachable;
     }
 
-    // A closed node shows its status only to readers, but tells everybody whether it is ready.
+    // A node that requires authentication shows its status only to callers with read access, but its gRPC health check is open to everyone.
     private static async Task<V1.GetStatusResponse> StatusAsync(CommandRun run, CancellationToken limit)
     {
         try

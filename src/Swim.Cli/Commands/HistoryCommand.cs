@@ -6,7 +6,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim history</c>: what happened to a workflow, in order.</summary>
+/// <summary>Implements <c>swim history</c>, which lists a workflow's events in chronological order.</summary>
 internal static class HistoryCommand
 {
     public static Command Create(CommandRunner runner)

@@ -5,7 +5,10 @@ using Swim.Node.Documents;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The option that gives a run its input: a JSON value, or a file with one in JSON or YAML.</summary>
+/// <summary>
+/// An option, such as <c>--input</c> or <c>--payload</c>, that takes a JSON value either inline or as <c>@FILE</c>. The file can contain
+/// JSON or YAML.
+/// </summary>
 internal sealed class InputOption
 {
     private const string StandardInput = "@-";
@@ -18,14 +21,14 @@ internal sealed class InputOption
         HelpName = "JSON|@FILE",
     });
 
-    /// <summary>True where it comes from standard input.</summary>
+    /// <summary>Returns true if the value is to be read from standard input.</summary>
     public bool IsStandardInput(ParseResult parsed) => parsed.GetValue(_input) == StandardInput;
 
     /// <summary>Returns the option's value as the user typed it, or null.</summary>
     public string? ArgumentOf(ParseResult parsed) => parsed.GetValue(_input);
 
-    /// <summary>The input as JSON; empty where none is given.</summary>
-    /// <exception cref="BadInputException">It cannot be read.</exception>
+    /// <summary>Returns the value as JSON, or an empty string if the option is absent.</summary>
+    /// <exception cref="BadInputException">The value can't be read or parsed.</exception>
     public async Task<string> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel)
     {
         if (parsed.GetValue(_input) is not { } given) return "";
@@ -59,7 +62,9 @@ internal sealed class InputOption
         throw new BadInputException($"{name}{(error.Line == 0 ? "" : $":{error.Line}:{error.Column}")}: {error.Message}");
     }
 
-    // Null: it counts as YAML if it has fields or items. A CSV file would be one long text, and NaN in broken JSON a word.
+    // Returns null if the format is uncertain. The text then counts as YAML only if it parses as a map or a list, because almost anything
+    // is a valid YAML scalar, including a CSV file. Text that starts like JSON is never YAML, which would read an invalid value such as NaN
+    // as a string.
     private static bool? MayBeYaml(string name, string text) => Path.GetExtension(name).ToLowerInvariant() switch
     {
         ".yaml" or ".yml" => true,

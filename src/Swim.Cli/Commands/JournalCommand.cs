@@ -3,7 +3,9 @@ using Swim.Client.Workflows.Journals;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim journal</c> prints the journal of a workflow method's run, as a file that tests can replay.</summary>
+/// <summary>
+/// Implements <c>swim journal</c>, which prints the journal of a workflow method's run in a format that tests can replay.
+/// </summary>
 internal static class JournalCommand
 {
     public static Command Create(CommandRunner runner)

@@ -8,7 +8,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim keys</c>: changes the keys that packets of membership are sealed with, on all members, while they run.</summary>
+/// <summary>
+/// Implements <c>swim keys</c>, which rotates the keys that encrypt membership packets, on all members and without a restart.
+/// </summary>
 internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
 {
     private const string FileVariable = "SWIM_KEYS_FILE";
@@ -84,6 +86,7 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
         Description = "16 hexadecimal digits, as shown by 'swim keys list'.",
     };
 
+    /// <summary>Encrypts the new key with the cluster's current key, so that the new key isn't sent in plain text.</summary>
     private static KeyParcel Pack(string added, string? current)
     {
         if (string.IsNullOrEmpty(current)) throw new BadInputException($"Name the members' current keys file with --keys-file or {FileVariable}. Its first key encrypts the new one on the way.");

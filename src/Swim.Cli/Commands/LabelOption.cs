@@ -3,7 +3,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The option that gives a workflow its labels.</summary>
+/// <summary>Defines and parses the <c>--label</c> option, which attaches labels to a workflow.</summary>
 internal static class LabelOption
 {
     public static Option<string[]> Create() =>
@@ -17,7 +17,10 @@ internal static class LabelOption
         return labels;
     }
 
-    /// <summary>Returns the labels in one option. Rejects an invalid name, and text that looks like a comma-separated list.</summary>
+    /// <summary>
+    /// Returns the NAME=VALUE labels in one option value, which may be a JSON object. Rejects an invalid name, and text that looks like a
+    /// comma-separated list.
+    /// </summary>
     public static IEnumerable<string> Checked(string label)
     {
         if (JsonPairs.Read(label) is { } pairs && pairs.TrueForAll(static pair => RunLabels.IsName(pair.Name)))

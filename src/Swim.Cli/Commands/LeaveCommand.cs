@@ -7,7 +7,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim leave</c>: takes a node out of its cluster for good, with nothing left behind.</summary>
+/// <summary>
+/// Implements <c>swim leave</c>, which permanently removes a running node from its cluster after the node has handed over its data.
+/// </summary>
 internal sealed class LeaveCommand
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -35,7 +37,7 @@ internal sealed class LeaveCommand
     private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
         var isCancel = parsed.GetValue(_cancel);
-        // Whichever node is asked by default is not to go for good because somebody wanted to see what the command does.
+        // The node must be named explicitly, so that a user who only tries the command doesn't remove the default node permanently.
         if (!isCancel && !_node.IsNamed(run, parsed)) throw new BadInputException("Which node should leave? Give a NODE, or its address with --server.");
         using var node = await _node.ConnectAsync(run, parsed, cancel).ConfigureAwait(false);
         var answer = await run.AskAsync(node.LeaveAsync(new LeaveRequest { Cancel = isCancel }, cancel)).ConfigureAwait(false);

@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim list</c>: the workflows of a namespace.</summary>
+/// <summary>Implements <c>swim list</c>, which lists the workflows of a namespace.</summary>
 internal sealed class ListCommand(WorkflowFilter filter)
 {
     private const int LimitDefault = 20;

@@ -5,7 +5,9 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim logs</c>: what an attempt logged or printed, and how it ended.</summary>
+/// <summary>
+/// Implements <c>swim logs</c>, which shows the log and the outcome of a task attempt, and can follow the log while the task runs.
+/// </summary>
 internal static class LogsCommand
 {
     private static readonly TimeSpan FollowPause = TimeSpan.FromMilliseconds(200);
@@ -51,6 +53,7 @@ internal static class LogsCommand
             run.Terminal.Out.WriteLine(logs.Attempt == 0 ? "not started yet" : $"attempt {logs.Attempt} is running");
     }
 
+    /// <summary>Polls for new entries. Without a specific attempt, continues with each retry until the task has finished.</summary>
     private static async Task FollowAsync(CommandRun run, GetLogsRequest request, CancellationToken cancel)
     {
         for (var isOfTask = request.Attempt == 0; ;)
@@ -64,7 +67,8 @@ internal static class LogsCommand
         }
     }
 
-    // An attempt above the one that counts may have run all the same, and lost.
+    // An attempt with a higher number than the latest may still have run, and had its result discarded. It is missing only if it has no log
+    // and no error.
     private static bool IsMissing(GetLogsResponse logs) => logs.Attempt > logs.LatestAttempt && logs is { Next: 0, Error: null };
 
     private static BadInputException NoSuchAttempt(GetLogsResponse logs) =>

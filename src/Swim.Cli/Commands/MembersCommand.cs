@@ -4,7 +4,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim members</c>: the cluster as one node sees it, or all it knows of one member.</summary>
+/// <summary>
+/// Implements <c>swim members</c>, which lists the members that the connected node knows, or shows the details of one member.
+/// </summary>
 internal static class MembersCommand
 {
     public static Command Create(CommandRunner runner)

@@ -6,7 +6,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim merges</c>: what was worked on in two places at once, and what came of it.</summary>
+/// <summary>
+/// Implements <c>swim merges</c>, which lists tasks that ran twice, typically on both sides of a network partition, and shows which result
+/// was kept.
+/// </summary>
 internal sealed class MergesCommand
 {
     private const int LimitDefault = 20;
@@ -92,7 +95,7 @@ internal sealed class MergesCommand
             all.Incomplete |= page.Incomplete;
             all.BucketsUnreachable = Math.Max(all.BucketsUnreachable, page.BucketsUnreachable);
         }
-        // A page that leads to itself would be read for ever.
+        // A page token that doesn't advance would cause an endless loop.
         while (all.NextPageToken.Length > 0 && all.NextPageToken != request.PageToken && all.Workflows.Count < limit);
 
         return all;

@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim monitor</c>: what happens to members, as one node sees it, while it happens.</summary>
+/// <summary>Implements <c>swim monitor</c>, which streams membership changes as the connected node observes them.</summary>
 internal static class MonitorCommand
 {
     public static Command Create(CommandRunner runner)
@@ -21,7 +21,7 @@ internal static class MonitorCommand
             }
             catch (OperationCanceledException) when (interrupted.IsCancellationRequested || !limit.IsCancellationRequested)
             {
-                // That is how one ends it: by Ctrl-C, or by reading no further.
+                // Ctrl+C and a closed pipe are the normal ways to stop this command. Only a timeout is an error.
             }
 
             return ExitCode.Ok;

@@ -3,11 +3,11 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Finds the member that somebody means by a name or the first digits of an id.</summary>
+/// <summary>Finds the cluster member that the user identified by its name or by a prefix of its node ID.</summary>
 internal static class NamedMember
 {
-    /// <summary>The one of <paramref name="members"/> that <paramref name="given"/> names, in whatever state.</summary>
-    /// <exception cref="BadInputException">None is called so, or several are.</exception>
+    /// <summary>Returns the matching member, whatever its state. A name takes precedence over an ID prefix.</summary>
+    /// <exception cref="BadInputException">No member matches, or more than one does.</exception>
     public static Member Of(string given, IReadOnlyCollection<Member> members)
     {
         var named = members.Where(member => member.Name == given).ToList();

@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim namespace</c>: the limits of namespaces.</summary>
+/// <summary>Implements <c>swim namespace</c>, which shows and sets the limits of namespaces.</summary>
 internal static class NamespaceCommand
 {
     public static Command Create(CommandRunner runner) =>

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The namespace a command works in.</summary>
+/// <summary>Creates the <c>--namespace</c> option, which selects the namespace that a command works in.</summary>
 internal static class NamespaceOption
 {
     public static Option<string> Create() => new("--namespace")

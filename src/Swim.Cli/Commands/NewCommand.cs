@@ -5,7 +5,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim new worker</c>: writes a small project.</summary>
+/// <summary>Implements <c>swim new worker</c>, which creates a starter project from embedded templates.</summary>
 internal static class NewCommand
 {
     private static readonly string[] Files = ["Worker.csproj", "Program.cs", "workflow.yaml"];
@@ -52,7 +52,8 @@ internal static class NewCommand
         return reader.ReadToEnd().Replace("<ClientReference />", ClientReference(), StringComparison.Ordinal);
     }
 
-    // The command that was built in a checkout has no package of its version.
+    // A CLI that was built from source has no published package of the same version, so the new project refers to the client's project
+    // instead.
     private static string ClientReference()
     {
         var project = Path.GetFullPath("../../../../Swim.Client/Swim.Client.csproj", AppContext.BaseDirectory);

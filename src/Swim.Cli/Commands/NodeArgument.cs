@@ -5,7 +5,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The argument that names a node: its name, or the first digits of its id.</summary>
+/// <summary>
+/// The optional <c>NODE</c> argument of commands that act on one node. Its value is a member's name or a prefix of its node ID.
+/// </summary>
 internal sealed class NodeArgument
 {
     private readonly Argument<string?> _node = new("NODE")
@@ -16,11 +18,15 @@ internal sealed class NodeArgument
 
     public NodeArgument(Command command) => command.Add(_node);
 
-    /// <summary>True when the command line says which node is meant.</summary>
+    /// <summary>
+    /// Returns true if the command line selects a node explicitly, by this argument, <c>--server</c> or <c>--context</c>.
+    /// </summary>
     public bool IsNamed(CommandRun run, ParseResult parsed) => parsed.GetValue(_node) is { Length: > 0 } || run.SameServers.Length > 0;
 
-    /// <summary>A client of that node alone, for the caller to dispose of.</summary>
-    /// <exception cref="BadInputException">No member is called so, or several are, or the command line leaves open which node is meant.</exception>
+    /// <summary>Creates a client that connects only to the selected node. The caller must dispose it.</summary>
+    /// <exception cref="BadInputException">
+    /// The argument doesn't match exactly one running member, or it is absent and there are several servers.
+    /// </exception>
     public async Task<SwimClient> ConnectAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
         if (parsed.GetValue(_node) is { Length: > 0 } given)

@@ -10,10 +10,13 @@ using Swim.Node.Startup;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim node</c>: runs a node until it is told to end. Its options are those of <see cref="NodeSettings"/>.</summary>
+/// <summary>
+/// Implements <c>swim node</c>, which runs a node until the process receives a stop signal. The command's options are generated from
+/// <see cref="NodeSettings"/>.
+/// </summary>
 internal static class NodeCommand
 {
-    // Ten seconds without an answer of a seed.
+    // The node warns if it hasn't joined after ten seconds.
     private const int PollsAlone = 200;
     private static readonly TimeSpan ReadyPoll = TimeSpan.FromMilliseconds(50);
 
@@ -40,7 +43,8 @@ internal static class NodeCommand
         Arity = setting.ValueName is null ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
     };
 
-    // Null where the command line does not say it. A switch alone is on; --allow-shell="$NOTHING" says nothing.
+    // Returns null if the option is absent. A switch without a value returns an empty string, which turns it on. A switch with a blank
+    // value, as in --allow-shell="$UNSET", counts as absent.
     private static string? TextOf(OptionResult? given, NodeSetting setting) => given switch
     {
         null or { Implicit: true } => null,
@@ -86,7 +90,8 @@ internal static class NodeCommand
     {
         var error = (failure as SocketException ?? failure.InnerException as SocketException ?? failure.InnerException?.InnerException as SocketException)?.SocketErrorCode;
         if (error == SocketError.AddressNotAvailable) return $"--bind {options.Bind} is not an address of this machine: use one that is, or 0.0.0.0 for all.";
-        // Membership has a socket of its own; the web server names the address that it could not have.
+        // A bare SocketException comes from the UDP membership socket. The web server wraps its exception, and names the address in the
+        // message.
         var (option, port) = failure is SocketException ? ("--udp-port", options.UdpPort)
             : failure.Message.Contains($":{options.GrpcPort}", StringComparison.Ordinal) ? ("--grpc-port", options.GrpcPort) : ("--http-port", options.HttpPort);
         return error switch
@@ -97,10 +102,11 @@ internal static class NodeCommand
         };
     }
 
-    // Null: it was removed, and is to start anew.
+    // Runs the node until it stops, and returns the exit code. Returns null if the node was removed from the cluster and must be started
+    // again.
     private static async Task<int?> ServeAsync(NodeHost node, NodeOptions options, Terminal terminal, CancellationToken cancel)
     {
-        // The loops may stop the process for a fault at any time, so both ends are watched from the first moment.
+        // The node can fail at any time, so both its completion and the stop signal are watched from the start.
         var told = Task.Delay(Timeout.Infinite, cancel);
         for (var poll = 1; !node.IsReady && !node.Completion.IsCompleted && !told.IsCompleted; poll++)
         {
@@ -127,7 +133,7 @@ internal static class NodeCommand
             return null;
         }
 
-        // No orderly end here: after a broken rule or a failed sync nothing more may be written.
+        // The node isn't shut down gracefully, because nothing more may be written after a violated invariant or a failed disk sync.
         await terminal.Error.WriteLineAsync($"swim node: stopped by an error: {node.Completion.Exception!.InnerException!.Message}").ConfigureAwait(false);
         return ExitCode.Failed;
     }
@@ -146,7 +152,7 @@ internal static class NodeCommand
         await drain.HandOverAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
-    // Nobody else would say so: the node itself goes on trying, since its seeds may only start later.
+    // The node itself retries silently, because its seeds may simply start later. This warning tells the user why it isn't ready.
     private static async Task SayAloneAsync(NodeHost node, NodeOptions options, TextWriter error, CancellationToken cancel)
     {
         var known = node.Parts.Membership.Members.Members.Count;
@@ -158,7 +164,7 @@ internal static class NodeCommand
         await error.WriteLineAsync($"swim node: {why} The node keeps trying.").ConfigureAwait(false);
     }
 
-    // Only on a terminal: a token does not belong in a log.
+    // The command is printed only on an interactive terminal, so that the join token doesn't end up in a log.
     private static void SayHowToJoin(NodeHost node, Terminal terminal)
     {
         if (terminal.ErrorScreen is not null && node.Parts is { Options: { Tls: TlsMode.On, Seeds: [] }, Security: { } security })
@@ -177,7 +183,7 @@ internal static class NodeCommand
         }
         catch (Exception fault) when (OutputFault.Is(fault))
         {
-            // A full disk below standard output is no reason for a node to end.
+            // The node keeps running even if standard output can't be written, such as on a full disk.
         }
     }
 

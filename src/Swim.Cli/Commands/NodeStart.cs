@@ -5,10 +5,16 @@ using Swim.Node.Security.Joining;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Starts a node. With <c>--join</c> it waits for members that are slow, or that start later than this one.</summary>
+/// <summary>
+/// Starts a node for <c>swim node</c>. With <c>--join</c>, it retries with a backoff while no member responds, because the members may be
+/// slow or may start later.
+/// </summary>
 internal static class NodeStart
 {
-    /// <summary>Throws as <see cref="NodeHost.StartAsync(NodeOptions, CancellationToken)"/> does. The token's life bounds it.</summary>
+    /// <summary>
+    /// Starts the node, and throws the same exceptions as <see cref="NodeHost.StartAsync(NodeOptions, CancellationToken)"/>. The retries
+    /// end when the join token expires.
+    /// </summary>
     public static async Task<NodeHost> RunAsync(NodeOptions options, TextWriter error, CancellationToken cancel)
     {
         var pauses = new RestartPause();

@@ -5,7 +5,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim pause</c>, <c>swim resume</c> and <c>swim delete</c>.</summary>
+/// <summary>
+/// Implements <c>swim pause</c>, <c>swim resume</c> and <c>swim delete</c>, which differ only in the API call that they make.
+/// </summary>
 internal static class OperateCommands
 {
     public static Option<string> ReasonOption() => new("--reason") { Description = "Reason to record in the history.", HelpName = "TEXT" };

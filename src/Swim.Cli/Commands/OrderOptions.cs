@@ -5,7 +5,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The options that place a submission among other workflows: those with its key, or a parent.</summary>
+/// <summary>
+/// The submission options that relate a workflow to other workflows: how to handle a duplicate key, and which workflow must finish first.
+/// </summary>
 internal sealed class OrderOptions
 {
     private static readonly Dictionary<string, IfKeyExists> Rules = Enum.GetValues<IfKeyExists>()
@@ -50,8 +52,8 @@ internal sealed class OrderOptions
         command.Add(_maxDelay);
     }
 
-    /// <summary>Adds them to a request that has its key and namespace.</summary>
-    /// <exception cref="BadInputException">An option is wrong, or lacks another.</exception>
+    /// <summary>Copies the options to a request. The request's key and namespace must already be set.</summary>
+    /// <exception cref="BadInputException">An option is invalid, or requires an option that is absent.</exception>
     public async System.Threading.Tasks.Task ApplyAsync(
         CommandRun run, ParseResult parsed, SubmitWorkflowRequest request, CancellationToken cancel)
     {

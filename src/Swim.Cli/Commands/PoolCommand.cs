@@ -5,7 +5,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim pool</c>: pauses and resumes pools and handlers.</summary>
+/// <summary>Implements <c>swim pool</c>, which pauses, resumes and throttles pools and handlers.</summary>
 internal sealed class PoolCommand(CommandRunner runner)
 {
     private readonly Argument<string> _name = new("NAME") { Description = "A pool such as mail, or a handler such as mail:send." };

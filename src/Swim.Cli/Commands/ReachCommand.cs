@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim reach</c>: by which way one node reaches the others.</summary>
+/// <summary>Implements <c>swim reach</c>, which shows the network path by which the connected node reaches each other member.</summary>
 internal static class ReachCommand
 {
     public static Command Create(CommandRunner runner)

@@ -4,7 +4,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim remove</c>: takes a dead member off the ring for good.</summary>
+/// <summary>
+/// Implements <c>swim remove</c>, which permanently removes a dead member from the hash ring, so that other nodes take over its data.
+/// </summary>
 internal static class RemoveCommand
 {
     public static Command Create(CommandRunner runner)

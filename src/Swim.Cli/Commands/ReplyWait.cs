@@ -9,13 +9,14 @@ namespace Swim.Cli.Commands;
 /// <summary>Implements <c>swim signal --wait</c>, which sends a request and prints the workflow method's reply.</summary>
 internal static class ReplyWait
 {
-    // The first call is short, because its response names the run that took the request. A repeated command must start at that run.
+    // The first call waits only briefly, because its response identifies the run that accepted the request. If the user has to repeat the
+    // command, the repeat must address that run.
     private const int FirstWaitMs = 500;
 
     /// <summary>Returns the exit code. <paramref name="payloadArgument"/> is the value of <c>--payload</c> as the user typed it.</summary>
     public static async Task<int> RunAsync(CommandRun run, SignalWorkflowRequest signal, string? payloadArgument, CancellationToken cancel)
     {
-        // The ID is generated here instead of in the client, so that the user can be told it.
+        // The ID is generated here instead of in the client, so that it can be shown to the user after a failure.
         var isNewId = signal.EventId.Length == 0;
         var request = new SignalWorkflowRequest(signal)
         {

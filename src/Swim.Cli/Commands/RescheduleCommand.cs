@@ -5,7 +5,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim reschedule</c>: moves the delay, retry or snooze that a workflow waits for.</summary>
+/// <summary>Implements <c>swim reschedule</c>, which changes when a workflow's pending delay, retry or snooze ends.</summary>
 internal static class RescheduleCommand
 {
     public static Command Create(CommandRunner runner)

@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim retry</c>: runs tasks again.</summary>
+/// <summary>Implements <c>swim retry</c>, which runs a workflow's failed tasks, or selected tasks, again.</summary>
 internal sealed class RetryCommand(WorkflowIdArgument id)
 {
     private readonly Option<bool> _failed =

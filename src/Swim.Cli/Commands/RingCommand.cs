@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim ring</c>: who owns how much, or who owns one workflow.</summary>
+/// <summary>Implements <c>swim ring</c>, which shows each node's share of the hash ring, or the nodes that store one workflow.</summary>
 internal static class RingCommand
 {
     public static Command Create(CommandRunner runner)

@@ -5,7 +5,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim rollback</c> and <c>swim waive</c>.</summary>
+/// <summary>
+/// Implements <c>swim rollback</c>, which runs a workflow's compensations, and <c>swim waive</c>, which marks an effect as compensated
+/// manually.
+/// </summary>
 internal static class RollbackCommands
 {
     public static Command Rollback(CommandRunner runner)
@@ -38,7 +41,7 @@ internal static class RollbackCommands
         command.Add(reason);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
-            // A variable that a script did not set must not undo everything.
+            // An unset shell variable must not roll back the whole workflow.
             if (taskOf(parsed) is { } given && string.IsNullOrWhiteSpace(given))
                 throw new BadInputException("The task is empty, so nothing was done.");
             var request = new RollbackWorkflowRequest

@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim rtt</c>: how far members are from one another.</summary>
+/// <summary>Implements <c>swim rtt</c>, which shows the round-trip times between members.</summary>
 internal static class RttCommand
 {
     public static Command Create(CommandRunner runner)

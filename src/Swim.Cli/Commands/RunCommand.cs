@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim run</c>: submits, follows, and prints the outcome.</summary>
+/// <summary>Implements <c>swim run</c>, which submits a workflow, shows its progress, and prints its result.</summary>
 internal static class RunCommand
 {
     public static Command Create(CommandRunner runner)
@@ -17,7 +17,7 @@ internal static class RunCommand
         {
             var request = await document.ReadAsync(run, parsed, limit).ConfigureAwait(false);
             var submitted = await SubmitCommand.SubmitAsync(run, request, limit).ConfigureAwait(false);
-            // Programs want one answer, the end.
+            // JSON output consists of the final result only, without progress.
             return run.IsJson
                 ? await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, limit).ConfigureAwait(false)
                 : await WorkflowFollowing.FollowAsync(run, submitted.WorkflowId, request.Namespace, PlainOption.ScreenOf(run, parsed.GetValue(plain)), limit).ConfigureAwait(false);

@@ -5,7 +5,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim signal</c> and <c>swim approve</c>: send an event to a workflow.</summary>
+/// <summary>Implements <c>swim signal</c> and <c>swim approve</c>, which send an event to a workflow.</summary>
 internal static class SignalCommand
 {
     public static Command Create(CommandRunner runner)

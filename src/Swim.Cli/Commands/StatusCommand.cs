@@ -3,7 +3,7 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim status</c>: how one node fares.</summary>
+/// <summary>Implements <c>swim status</c>, which shows the status of the connected node.</summary>
 internal static class StatusCommand
 {
     public static Command Create(CommandRunner runner)

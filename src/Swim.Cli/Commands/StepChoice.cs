@@ -8,7 +8,9 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The options that choose which steps of a workflow method are shown.</summary>
+/// <summary>
+/// The options of <c>swim get</c> that select which steps of a workflow method to show, and the code that fetches those steps.
+/// </summary>
 internal sealed class StepChoice
 {
     private const int LimitDefault = 100;
@@ -22,7 +24,9 @@ internal sealed class StepChoice
 
     public IReadOnlyList<Option> OfList => [_open, _failed, _from, _limit];
 
-    /// <summary>Fills in the status and the steps of a method. The node refuses these options for any other workflow.</summary>
+    /// <summary>
+    /// If the workflow is a workflow method, adds its status and steps to it. For any other workflow, the node rejects the list options.
+    /// </summary>
     public async Task AddStepsAsync(CommandRun run, ParseResult parsed, Workflow workflow, CancellationToken cancel)
     {
         var isAsked = OfList.Any(option => parsed.GetResult(option) is { Implicit: false });

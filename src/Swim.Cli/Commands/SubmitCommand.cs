@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim submit</c>: stores a workflow and prints its id.</summary>
+/// <summary>Implements <c>swim submit</c>, which submits a workflow and prints its ID.</summary>
 internal static class SubmitCommand
 {
     public static Command Create(CommandRunner runner)
@@ -26,7 +26,7 @@ internal static class SubmitCommand
                     .ConfigureAwait(false);
             }
 
-            // Nothing but the id, so that ID=$(swim submit ...) is one.
+            // Standard output contains only the ID, so that ID=$(swim submit ...) works.
             try
             {
                 run.Print(submitted, static (writer, answer) => writer.WriteLine(Printable.Line(answer.WorkflowId)));
@@ -42,7 +42,10 @@ internal static class SubmitCommand
         return command;
     }
 
-    /// <summary>Submits, and says so where less was reached than asked for.</summary>
+    /// <summary>
+    /// Submits the workflow. Writes a notice to standard error if it is a duplicate, has warnings, or didn't reach the requested
+    /// durability.
+    /// </summary>
     public static async Task<SubmitWorkflowResponse> SubmitAsync(CommandRun run, SubmitWorkflowRequest request, CancellationToken cancel)
     {
         var submitted = await StoreAsync(run, request, cancel).ConfigureAwait(false);

@@ -5,12 +5,15 @@ using Swim.Node.Observability;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Sends the spans of a node by OTLP, where the standard variables name an endpoint. The library reads all the others.</summary>
+/// <summary>
+/// Exports a node's traces over OTLP if the standard OpenTelemetry environment variables specify an endpoint. The OpenTelemetry SDK reads
+/// its other variables itself.
+/// </summary>
 internal static class TraceExport
 {
     private static readonly string[] Endpoints = ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
 
-    /// <summary>Null where none is wanted. Disposing the result sends what is left.</summary>
+    /// <summary>Starts the export, or returns null if none is configured. Disposing the result flushes the remaining spans.</summary>
     public static IDisposable? Start(Func<string, string?> environment, TextWriter warnings)
     {
         if (Array.Find(Endpoints, name => !string.IsNullOrWhiteSpace(environment(name))) is not { } given) return null;
@@ -18,12 +21,13 @@ internal static class TraceExport
             return null;
         if (Uri.TryCreate(environment(given), UriKind.Absolute, out var address) && address.Scheme is "http" or "https") return Build();
 
-        // The library would send to its default address. A variable that is meant for other programs must not keep a node from starting.
+        // The SDK would fall back to its default address. This is only a warning, because a variable that is meant for other programs must
+        // not keep a node from starting.
         warnings.WriteLine($"swim node: no traces are sent, because {given} is no address such as http://collector:4317.");
         return null;
     }
 
-    // Apart, so that the library is loaded only where it is used.
+    // This is a separate method so that the OpenTelemetry assemblies are loaded only if they are used.
     private static TracerProvider Build() => Sdk.CreateTracerProviderBuilder()
         .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddService("swim").AddTelemetrySdk().AddEnvironmentVariableDetector())
         .AddSource(NodeSpans.SourceName)

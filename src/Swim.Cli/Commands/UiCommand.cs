@@ -15,8 +15,8 @@ using Swim.Node.Web;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// <c>swim ui</c>: serves the web page on this machine and asks the cluster with the user's token. The path is a secret,
-/// which keeps out other users of the machine and the pages of other sites.
+/// Implements <c>swim ui</c>, which serves the dashboard on the loopback address and calls the cluster with the user's token. The URL has a
+/// random, secret path, which keeps out other users of the machine and requests from other websites.
 /// </summary>
 internal static class UiCommand
 {

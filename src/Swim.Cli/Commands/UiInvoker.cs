@@ -6,10 +6,13 @@ using Swim.Node.Calls;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Makes the calls of a web page through the client, which tries each of its servers.</summary>
+/// <summary>
+/// The gRPC invoker behind <c>swim ui</c>. It sends the dashboard's calls through a <c>SwimClient</c>, which fails over between its
+/// servers, and rejects calls that make changes unless they are allowed.
+/// </summary>
 internal sealed class UiInvoker(SwimClient client, bool mayChange, CancellationToken cancel) : CallInvoker
 {
-    // Somebody looks at an empty window meanwhile.
+    // The timeout is short, because the user is waiting for a page to load.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(

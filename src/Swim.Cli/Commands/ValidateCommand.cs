@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim validate</c>: all that is wrong with a document, by the rules of the node that is asked.</summary>
+/// <summary>Implements <c>swim validate</c>, which has the connected node check a workflow document and prints every problem.</summary>
 internal static class ValidateCommand
 {
     public static Command Create(CommandRunner runner)
@@ -26,7 +26,8 @@ internal static class ValidateCommand
         return command;
     }
 
-    // As compilers write it, so that editors find the place; people at a terminal see it.
+    // Problems use the file:line:column format of compilers, so that editors can jump to them. An interactive terminal also gets an excerpt
+    // of the source.
     private static void Write(TextWriter writer, string file, string document, ValidateWorkflowResponse answer, Screen? screen)
     {
         foreach (var problem in answer.Problems)

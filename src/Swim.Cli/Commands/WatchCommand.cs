@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim watch</c>: follows a workflow to its end.</summary>
+/// <summary>Implements <c>swim watch</c>, which shows a workflow's progress until it finishes.</summary>
 internal static class WatchCommand
 {
     public static Command Create(CommandRunner runner)

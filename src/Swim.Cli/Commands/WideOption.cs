@@ -2,7 +2,10 @@ using System.CommandLine;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Scripts may read a text by its lines and columns, so they get further ones only with <c>--wide</c>.</summary>
+/// <summary>
+/// The <c>--wide</c> option, which adds columns to text output. It is on by default only on an interactive terminal, because scripts may
+/// depend on the existing lines and columns.
+/// </summary>
 internal sealed class WideOption
 {
     public Option<bool> Option { get; } =

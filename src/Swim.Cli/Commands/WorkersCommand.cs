@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary><c>swim workers</c>: who serves what.</summary>
+/// <summary>Implements <c>swim workers</c>, which lists the workers of each pool and the tasks that they handle.</summary>
 internal static class WorkersCommand
 {
     private const int NamedMax = 3;

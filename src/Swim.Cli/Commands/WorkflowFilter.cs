@@ -5,7 +5,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The options that choose workflows, for <c>swim list</c> and <c>swim bulk</c>. The nodes do the search.</summary>
+/// <summary>
+/// The options that select workflows for <c>swim list</c>, <c>swim bulk</c> and <c>swim dead-letters</c>. This class only builds the
+/// request; the nodes do the filtering.
+/// </summary>
 internal sealed class WorkflowFilter
 {
     private static readonly Dictionary<string, WorkflowState> States =
@@ -52,7 +55,7 @@ internal sealed class WorkflowFilter
         : throw new BadInputException(
             $"--state '{given}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(given, States.Keys)}");
 
-    /// <summary>A variable that a script did not set must not choose all workflows.</summary>
+    /// <summary>Throws if an option has an empty value, so that an unset shell variable doesn't select all workflows.</summary>
     public void RefuseEmpty(ParseResult parsed)
     {
         Option[] options = [_states, _activities, _name, _id, _key, _labels, _error, .. Times, _space];
@@ -73,7 +76,7 @@ internal sealed class WorkflowFilter
         return request;
     }
 
-    // Spaces and commas are valid in these names, and are matched exactly.
+    // A key, name or namespace may consist of spaces and commas, so only an empty string counts as empty for those options.
     private bool IsEmpty(Option option, string value) =>
         option == _key || option == _name || option == _space ? value.Length == 0 : string.IsNullOrWhiteSpace(value.Replace(',', ' '));
 

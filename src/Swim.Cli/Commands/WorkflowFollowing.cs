@@ -5,10 +5,13 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Follows a workflow before the eyes of whoever asked: on a terminal a live view, elsewhere a line for each change, with JSON a workflow a line.</summary>
+/// <summary>
+/// Shows a workflow's progress until it finishes, for <c>swim run</c> and <c>swim watch</c>. An interactive terminal gets a live view,
+/// other output gets one line per change, and JSON output gets the whole workflow on one line per change.
+/// </summary>
 internal static class WorkflowFollowing
 {
-    /// <summary>Follows to the end; answers the exit code.</summary>
+    /// <summary>Follows the workflow until it finishes, and returns the exit code.</summary>
     public static Task<int> FollowAsync(CommandRun run, string workflowId, string @namespace, Screen? screen, CancellationToken cancel) =>
         WorkflowOutcome.StayingAsync(run, workflowId, @namespace, async () =>
         {

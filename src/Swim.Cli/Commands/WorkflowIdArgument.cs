@@ -7,8 +7,8 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// The argument that names a workflow: its 32 digits, as many of the first as tell it from the others of its namespace, or
-/// <c>@latest</c>, the newest of the namespace.
+/// The <c>ID</c> argument of commands that act on one workflow, together with the <c>--namespace</c> option. The value is a full ID of 32
+/// hexadecimal digits, a prefix that is unique in the namespace, or <c>@latest</c> for the namespace's newest workflow.
 /// </summary>
 internal sealed class WorkflowIdArgument
 {
@@ -32,20 +32,21 @@ internal sealed class WorkflowIdArgument
         command.Add(_space);
     }
 
-    /// <summary>The namespace given.</summary>
+    /// <summary>Returns the value of <c>--namespace</c>.</summary>
     public string Namespace(ParseResult parsed) => parsed.GetValue(_space)!;
 
     /// <summary>
-    /// The whole id; empty where the argument is optional and not given. With <paramref name="mustBeSure"/> short ids are refused while
-    /// parts of the cluster cannot be asked, since one of theirs might be meant.
+    /// Returns the full ID, or an empty string if the argument is optional and absent. Commands that make changes set
+    /// <paramref name="mustBeSure"/>, which rejects a prefix or <c>@latest</c> while some buckets are unreachable, because the intended
+    /// workflow might be in one of those buckets.
     /// </summary>
-    /// <exception cref="BadInputException">It is no id.</exception>
-    /// <exception cref="AmbiguousIdException">It fits several workflows.</exception>
-    /// <exception cref="SwimException">It fits none, or no server answered.</exception>
+    /// <exception cref="BadInputException">The value isn't an ID, a prefix or <c>@latest</c>.</exception>
+    /// <exception cref="AmbiguousIdException">The prefix matches several workflows.</exception>
+    /// <exception cref="SwimException">No workflow matches, or no node responded.</exception>
     public Task<string> ResolveAsync(CommandRun run, ParseResult parsed, bool mustBeSure, CancellationToken cancel) =>
         ResolveAsync(run, parsed.GetValue(_id) ?? "", Namespace(parsed), mustBeSure, cancel);
 
-    /// <summary>The same for a word that another argument has read.</summary>
+    /// <summary>Resolves an ID that was read from a different argument or option.</summary>
     public static async Task<string> ResolveAsync(CommandRun run, string given, string space, bool mustBeSure, CancellationToken cancel)
     {
         var isHex = given.Length <= Digits && given.All(char.IsAsciiHexDigit);

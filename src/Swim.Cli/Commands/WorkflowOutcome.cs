@@ -7,10 +7,12 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Shows a workflow, and says by the exit code whether it succeeded.</summary>
+/// <summary>
+/// Waits for a workflow to finish, prints it, and maps its final state to an exit code. Several commands share these steps.
+/// </summary>
 internal static class WorkflowOutcome
 {
-    /// <summary>Waits for its end and shows that.</summary>
+    /// <summary>Waits until the workflow finishes, prints it, and returns the exit code.</summary>
     public static async Task<int> WaitAsync(CommandRun run, string workflowId, string @namespace, bool isWide, CancellationToken cancel)
     {
         var workflow = await EndAsync(run, workflowId, @namespace, cancel).ConfigureAwait(false);
@@ -18,7 +20,7 @@ internal static class WorkflowOutcome
         return CodeOf(workflow);
     }
 
-    /// <summary>Returns it once it has ended.</summary>
+    /// <summary>Waits until the workflow finishes, and returns its final state.</summary>
     public static Task<Workflow> EndAsync(CommandRun run, string workflowId, string @namespace, CancellationToken cancel) =>
         StayingAsync(run, workflowId, @namespace, () =>
         {
@@ -26,7 +28,10 @@ internal static class WorkflowOutcome
             return Activity.ShowAsync(run.Terminal, doing, run.Client.WaitAsync(workflowId, @namespace, cancel));
         });
 
-    /// <summary>Runs a body that follows a workflow; where it is cut short, says that the workflow is not, and how to look at it again.</summary>
+    /// <summary>
+    /// Runs code that follows a workflow. If the code is interrupted or fails, tells the user that the workflow keeps running, and how to
+    /// follow it again.
+    /// </summary>
     public static async Task<T> StayingAsync<T>(CommandRun run, string workflowId, string @namespace, Func<Task<T>> body)
     {
         try
@@ -42,7 +47,7 @@ internal static class WorkflowOutcome
         }
     }
 
-    /// <summary>Shows it as it is.</summary>
+    /// <summary>Prints the workflow, with node names instead of node IDs in text output.</summary>
     public static async Task ShowAsync(CommandRun run, Workflow workflow, bool isWide, CancellationToken cancel)
     {
         var names = new NodeNames(run.Client);
@@ -50,6 +55,6 @@ internal static class WorkflowOutcome
         run.Print(workflow, (writer, shown) => WorkflowText.Write(writer, shown, names.Of, isWide));
     }
 
-    /// <summary>0 when it succeeded, else 1.</summary>
+    /// <summary>Returns 0 if the workflow succeeded, and 1 otherwise.</summary>
     public static int CodeOf(Workflow workflow) => workflow.State == WorkflowState.Succeeded ? ExitCode.Ok : ExitCode.Failed;
 }

@@ -3,12 +3,15 @@ using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>Reads lists of workflows page by page.</summary>
+/// <summary>Reads several pages of a workflow list, and combines them into one response.</summary>
 internal static class WorkflowPages
 {
     private const int PageSizeMax = 1_000;
 
-    /// <summary>The first <paramref name="limit"/> workflows from the request's place on, as one page; incomplete when one of its pages was.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="limit"/> workflows, starting at the request's page token. The result is marked as incomplete if any
+    /// page was.
+    /// </summary>
     public static async Task<ListWorkflowsResponse> ReadAsync(SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
     {
         var all = new ListWorkflowsResponse { NextPageToken = request.PageToken };
@@ -26,13 +29,13 @@ internal static class WorkflowPages
             all.Incomplete |= page.Incomplete;
             all.BucketsUnreachable = Math.Max(all.BucketsUnreachable, page.BucketsUnreachable);
         }
-        // A page that leads to itself would be read for ever.
+        // A page token that doesn't advance would cause an endless loop.
         while (all.NextPageToken.Length > 0 && all.NextPageToken != request.PageToken && all.Workflows.Count < limit);
 
         return all;
     }
 
-    // An older node passes over the conditions that it does not know, and 'swim bulk' would then act on all workflows.
+    // An older node ignores filters that it doesn't know, and 'swim bulk' would then act on all workflows.
     private static bool IsMatch(ListWorkflowsRequest request, WorkflowSummary workflow) =>
         (request.Activities.Count == 0 || request.Activities.Contains(workflow.Activity))
         && (request.Key.Length == 0 || request.Key == workflow.Key);

@@ -3,15 +3,20 @@ using System.CommandLine.Completions;
 
 namespace Swim.Cli.Completion;
 
-/// <summary>A word that may come next.</summary>
-/// <param name="Word">What stands in the place of the unfinished word.</param>
-/// <param name="Description">One line for people; may be empty.</param>
+/// <summary>One suggestion for shell completion.</summary>
+/// <param name="Word">The text that replaces the partially typed word.</param>
+/// <param name="Description">A one-line description, which may be empty.</param>
 public readonly record struct Reply(string Word, string Description);
 
-/// <summary>Finds what may come next on a command line: commands, options, and the values that an argument or option names.</summary>
+/// <summary>
+/// Computes shell completions for a partial <c>swim</c> command line: subcommands, options, and the known values of arguments and options.
+/// </summary>
 public static class Completer
 {
-    /// <summary>What may stand in the place of the last of <paramref name="words"/>, the first of which is the command's own name; nothing where any text may.</summary>
+    /// <summary>
+    /// Returns the candidates for the last of <paramref name="words"/>. The first word is the name of the executable. The result is empty
+    /// if the position accepts free text.
+    /// </summary>
     public static IEnumerable<Reply> Complete(RootCommand root, IReadOnlyList<string> words)
     {
         var place = new Place(root);
@@ -19,6 +24,7 @@ public static class Completer
         return place.Next(words.Count > 1 ? words[^1] : "").DistinctBy(static reply => reply.Word);
     }
 
+    /// <summary>Tracks the position in the command tree after the words that have been typed completely.</summary>
     private sealed class Place(Command root)
     {
         private readonly List<Command> _path = [root];
@@ -28,7 +34,7 @@ public static class Completer
 
         private Command Current => _path[^1];
 
-        // Those of the command itself and those that the ones above it hand down.
+        // The current command's own options, and the options that it inherits from its ancestors.
         private IEnumerable<Option> Options => Current.Options
             .Concat(_path.SkipLast(1).SelectMany(static command => command.Options.Where(static option => option.Recursive)))
             .Where(static option => !option.Hidden);
@@ -49,7 +55,7 @@ public static class Completer
             return CommandNames(word).Concat(ArgumentHere() is { } argument ? Values(argument, "", word) : []);
         }
 
-        // The last argument takes all that follow where it may stand several times.
+        // An argument that accepts several values takes all remaining words.
         private Argument? ArgumentHere() => _arguments < Current.Arguments.Count
             ? Current.Arguments[_arguments]
             : Current.Arguments.LastOrDefault(static argument => argument.Arity.MaximumNumberOfValues > 1);

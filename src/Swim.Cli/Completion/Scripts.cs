@@ -1,12 +1,14 @@
 namespace Swim.Cli.Completion;
 
-/// <summary>What a shell loads to complete the command. Each script asks <c>swim complete LINE</c>, so it stays right when commands change.</summary>
+/// <summary>
+/// Provides the embedded shell completion scripts. Each script calls <c>swim complete LINE</c>, so it stays correct when commands change.
+/// </summary>
 public static class Scripts
 {
-    /// <summary>The shells there is a script for.</summary>
+    /// <summary>The shells for which a script exists.</summary>
     public static IReadOnlyList<string> Shells { get; } = ["bash", "zsh", "fish"];
 
-    /// <summary>The script for one of <see cref="Shells"/>.</summary>
+    /// <summary>Returns the script for one of the <see cref="Shells"/>.</summary>
     public static string For(string shell)
     {
         using var script = new StreamReader(typeof(Scripts).Assembly.GetManifestResourceStream($"swim.{shell}")!);

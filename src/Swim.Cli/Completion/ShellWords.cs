@@ -2,10 +2,15 @@ using System.Text;
 
 namespace Swim.Cli.Completion;
 
-/// <summary>Takes a command line apart as shells do, as far as completion needs it: white space, both quotes, the backslash.</summary>
+/// <summary>
+/// Splits a command line into words as a shell does. It supports only what completion needs: white space, single and double quotes, and
+/// backslashes.
+/// </summary>
 public static class ShellWords
 {
-    /// <summary>The words; the last one is where the cursor is, empty after white space, and may lack its closing quote.</summary>
+    /// <summary>
+    /// Returns the words. The last word is the one at the cursor: it is empty after white space, and its closing quote may be missing.
+    /// </summary>
     public static IReadOnlyList<string> Split(string line)
     {
         var words = new List<string>();

@@ -7,27 +7,27 @@ using Swim.Node.Platform;
 namespace Swim.Cli.Contexts;
 
 /// <summary>
-/// The file that keeps a person's contexts: <c>swim/contexts.json</c> below XDG_CONFIG_HOME or, without that, below <c>~/.config</c> (XDG Base
-/// Directory Specification). Fields that are not of this version stay as they are. Where two commands change it at once, one change is lost
-/// and the file is whole.
+/// Reads and writes the file that stores a user's contexts, which are named lists of node addresses. The file is <c>swim/contexts.json</c>
+/// under XDG_CONFIG_HOME, or else under <c>~/.config</c> (XDG Base Directory Specification). Unknown fields are preserved. If two commands
+/// write at the same time, one change is lost, but the file stays valid.
 /// </summary>
-/// <param name="Path">Where it is, or would be.</param>
+/// <param name="Path">The path of the file, which may not exist yet.</param>
 public sealed record ContextFile(string Path)
 {
     private const int BytesMax = 1024 * 1024;
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
-    /// <summary>The file of whoever has this environment; null where it names no folder.</summary>
+    /// <summary>Returns the file's location according to the environment variables, or null if they don't specify a directory.</summary>
     public static ContextFile? Of(Func<string, string?> environment)
     {
-        // The specification has relative paths ignored.
+        // The specification requires relative paths to be ignored.
         if (environment("XDG_CONFIG_HOME") is { } given && System.IO.Path.IsPathRooted(given)) return At(given);
         var variable = OperatingSystem.IsWindows() && !System.IO.Path.IsPathFullyQualified(environment("HOME") ?? "") ? "USERPROFILE" : "HOME";
         return environment(variable) is { } home && System.IO.Path.IsPathRooted(home) ? At(System.IO.Path.Combine(home, ".config")) : null;
     }
 
-    /// <summary>What it says; no contexts where there is no file.</summary>
-    /// <exception cref="BadInputException">It cannot be read, or is no such file.</exception>
+    /// <summary>Reads the contexts. The result is empty if the file doesn't exist.</summary>
+    /// <exception cref="BadInputException">The file can't be read or is malformed.</exception>
     public ContextSet Read()
     {
         try
@@ -40,7 +40,7 @@ public sealed record ContextFile(string Path)
         {
             throw Malformed($"line {fault.LineNumber + 1}, column {fault.BytePositionInLine + 1}");
         }
-        // Also a field that stands twice, which comes to light when it is looked at.
+        // ContextSet throws this for invalid content. JsonObject throws it for a duplicate field, when the object is first accessed.
         catch (ArgumentException fault)
         {
             throw Malformed(fault.ParamName is null ? fault.Message : "a field appears twice");
@@ -51,8 +51,8 @@ public sealed record ContextFile(string Path)
         }
     }
 
-    /// <summary>Puts this in its place: the old file or the new one is there at any time, never half of one. Where it is a link, what that leads to is replaced.</summary>
-    /// <exception cref="BadInputException">It cannot be written.</exception>
+    /// <summary>Replaces the file atomically. If the path is a symbolic link, the link's target is replaced.</summary>
+    /// <exception cref="BadInputException">The file can't be written.</exception>
     public void Write(ContextSet contexts)
     {
         try
@@ -63,14 +63,14 @@ public sealed record ContextFile(string Path)
             var beside = System.IO.Path.Combine(folder, $".{System.IO.Path.GetRandomFileName()}");
             try
             {
-                // It may hold tokens.
+                // The file is created with private permissions, because it may contain tokens.
                 PrivateFile.Open(beside, FileMode.CreateNew).Dispose();
                 File.WriteAllText(beside, contexts.Root.ToJsonString(Indented) + "\n");
                 HostPlatform.Current.Rename(beside, path);
             }
             finally
             {
-                // Half of it, on a full disk.
+                // Removes a partial file after a failure such as a full disk.
                 File.Delete(beside);
             }
         }

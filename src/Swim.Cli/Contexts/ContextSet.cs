@@ -4,7 +4,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Cli.Contexts;
 
-/// <summary>Named sets of addresses, and which of them is in use. Names are up to 64 letters, digits, dots, dashes and underscores.</summary>
+/// <summary>
+/// The contents of the context file: named lists of node addresses, and the name of the current context. Changes are also applied to the
+/// underlying JSON, so that unknown fields survive. A name has up to 64 letters, digits, dots, dashes and underscores.
+/// </summary>
 public sealed class ContextSet
 {
     private const int NameLengthMax = 64;
@@ -14,7 +17,7 @@ public sealed class ContextSet
     private readonly SortedDictionary<string, IReadOnlyList<ServerAddress>> _contexts = new(StringComparer.Ordinal);
 
     /// <summary>Reads <c>{"current": NAME, "contexts": {NAME: {"servers": [ADDRESS, ...]}}}</c>.</summary>
-    /// <exception cref="ArgumentException">It is something else; the message says what.</exception>
+    /// <exception cref="ArgumentException">The JSON has a different structure. The message describes the problem.</exception>
     public ContextSet(JsonObject root)
     {
         Root = root;
@@ -24,23 +27,23 @@ public sealed class ContextSet
         foreach (var (name, context) in named.Take(ContextsMax)) _contexts[name] = Servers(name, context);
     }
 
-    /// <summary>The file's content, with what this version does not know.</summary>
+    /// <summary>The file's JSON, including fields that this version doesn't know.</summary>
     public JsonObject Root { get; }
 
-    /// <summary>The name of the one in use; null when none is.</summary>
+    /// <summary>The name of the current context, or null if none is selected.</summary>
     public string? Current { get; private set; }
 
-    /// <summary>All of them by name.</summary>
+    /// <summary>The addresses of all contexts, by name.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<ServerAddress>> Contexts => _contexts;
 
     /// <summary>The addresses of a context.</summary>
-    /// <exception cref="BadInputException">There is none of that name.</exception>
+    /// <exception cref="BadInputException">No context has this name.</exception>
     public IReadOnlyList<ServerAddress> this[string name] => _contexts.TryGetValue(name, out var servers)
         ? servers
         : throw new BadInputException($"There is no context '{name}'. 'swim context list' shows them.{NearestName.Suggest(name, _contexts.Keys)}");
 
-    /// <summary>Puts a context there, in the place of one with that name; true when there was none.</summary>
-    /// <exception cref="BadInputException">The name or the number of addresses is not allowed.</exception>
+    /// <summary>Adds a context, or replaces the addresses of an existing context. Returns true if the context is new.</summary>
+    /// <exception cref="BadInputException">The name is invalid, or there are too many addresses or contexts.</exception>
     public bool Set(string name, IReadOnlyList<ServerAddress> servers)
     {
         if (!IsName(name)) throw new BadInputException($"'{name}' cannot be the name of a context: use up to {NameLengthMax} letters, digits, dots, dashes and underscores, and no dash at the start.");
@@ -54,22 +57,22 @@ public sealed class ContextSet
         return isNew;
     }
 
-    /// <summary>Takes a context into use.</summary>
-    /// <exception cref="BadInputException">There is none of that name.</exception>
+    /// <summary>Makes a context the current context.</summary>
+    /// <exception cref="BadInputException">No context has this name.</exception>
     public void Use(string name)
     {
         _ = this[name];
         Root["current"] = Current = name;
     }
 
-    /// <summary>What <c>swim login</c> has saved under that name, or null.</summary>
+    /// <summary>Returns the token that <c>swim login</c> saved for the context, or null.</summary>
     internal string? TokenOf(string name) => _contexts.ContainsKey(name) ? Root["contexts"]![name]!["token"]?.ToString() : null;
 
-    /// <summary>For a context that exists.</summary>
+    /// <summary>Saves a token for a context, which must exist.</summary>
     internal void SetToken(string name, string token) => Root["contexts"]![name]!["token"] = token;
 
-    /// <summary>Removes a context; where it was in use, none is.</summary>
-    /// <exception cref="BadInputException">There is none of that name.</exception>
+    /// <summary>Removes a context. If it was the current context, no context is selected afterward.</summary>
+    /// <exception cref="BadInputException">No context has this name.</exception>
     public void Remove(string name)
     {
         _ = this[name];

@@ -5,12 +5,15 @@ using Swim.Node.Configuration;
 
 namespace Swim.Cli.Dev;
 
-/// <summary>Nodes in this process on loopback that know each other. Whoever starts one stops it.</summary>
+/// <summary>
+/// The cluster of <c>swim dev</c>: several nodes that run in this process and communicate over loopback. Disposing the cluster stops the
+/// nodes.
+/// </summary>
 internal sealed class DevCluster : IAsyncDisposable
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(5);
 
-    // The usual size for each of many nodes would fill a temporary directory that is memory.
+    // With the default segment size, many nodes could fill a temporary directory that is backed by memory.
     private const int LogSegmentBytes = 8 << 20;
 
     private readonly List<NodeHost> _nodes = [];
@@ -21,10 +24,10 @@ internal sealed class DevCluster : IAsyncDisposable
 
     public IReadOnlyList<NodeHost> Nodes => _nodes;
 
-    /// <summary>Ends with the fault of the first node that had to end. One that left the cluster did not have to.</summary>
+    /// <summary>Waits until a node fails, and returns its exception. A node that leaves the cluster doesn't count as a failure.</summary>
     public async Task<Exception> FaultAsync()
     {
-        // As long as another one runs: the last one cannot leave.
+        // The list never becomes empty, because the last node of a cluster can't leave.
         for (var running = _nodes.ConvertAll(static node => node.Completion); ;)
         {
             var ended = await Task.WhenAny(running).ConfigureAwait(false);
@@ -33,13 +36,14 @@ internal sealed class DevCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts them; where one cannot, or when cancelled, those that could are stopped again.</summary>
+    /// <summary>Starts the nodes. If one fails to start or the token is cancelled, the nodes that did start are stopped.</summary>
     public static async Task<DevCluster> StartAsync(DevPlan plan, DevDirectory directory, int nodes, LogLevel level, CancellationToken cancel)
     {
         var cluster = new DevCluster();
         try
         {
-            // The first by itself: its port may be any, and the others must know it. It also compiles what they run.
+            // The first node starts alone, because its port may be assigned dynamically and the other nodes need it as their seed. It also
+            // warms up the JIT for them.
             cluster._nodes.Add(await NodeHost.StartAsync(OptionsOf(0, []), cancel).ConfigureAwait(false));
             if (plan.HasTls) LocalNode.Tell(cluster._nodes[0].Parts.Options, cluster._nodes[0].GrpcPort);
             var first = new HostPort(IPAddress.Loopback.ToString(), cluster._nodes[0].GrpcPort);
@@ -70,22 +74,25 @@ internal sealed class DevCluster : IAsyncDisposable
             McpServersFile = node == 0 ? plan.McpServersFile : null,
             HttpAllow = [IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("::1/128")],
             LogSegmentBytes = LogSegmentBytes,
-            // They share one process.
+            // The nodes share the memory of one process.
             MemoryMib = (int)Math.Max(64, (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20) / nodes),
             LogLevel = level,
         };
     }
 
-    /// <summary>Returns when every node sees every other and plans, or a node has ended.</summary>
+    /// <summary>Waits until every node sees all other nodes and is planning work, or until a node has stopped.</summary>
     public async Task UntilReadyAsync(CancellationToken cancel)
     {
         while (!_nodes.TrueForAll(node => node.PlansAmong == _nodes.Count) && !_nodes.Exists(static node => node.Completion.IsCompleted)) await Task.Delay(Poll, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Each says farewell and has its log on disk; but for one that had to end, which may write nothing more.</summary>
+    /// <summary>Shuts the nodes down gracefully. A node that has failed is skipped, because it must not write anything more.</summary>
     public async ValueTask DisposeAsync() =>
         await Task.WhenAll(_nodes.Where(static node => !node.Completion.IsFaulted).Select(static node => Task.Run(node.StopAsync))).ConfigureAwait(false);
 
+    /// <summary>
+    /// Starts nodes in parallel. The nodes that started are recorded even if another fails, so that they are stopped on disposal.
+    /// </summary>
     private async Task AddAsync(IReadOnlyList<NodeOptions> options, CancellationToken cancel)
     {
         var starts = options.Select(each => Task.Run(() => NodeHost.StartAsync(each, cancel), CancellationToken.None)).ToList();

@@ -2,7 +2,9 @@ using System.CommandLine;
 
 namespace Swim.Cli.Dev;
 
-/// <summary><c>swim dev</c>: a cluster of several nodes in this one process, to try things on.</summary>
+/// <summary>
+/// Defines <c>swim dev</c>, which runs a cluster of several nodes in one process for local development. <c>DevRunner</c> runs the cluster.
+/// </summary>
 internal static class DevCommand
 {
     public static Command Create(Terminal terminal, ConnectionOptions connection)

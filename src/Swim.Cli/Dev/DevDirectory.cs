@@ -6,8 +6,8 @@ using Swim.Node.Disk;
 namespace Swim.Cli.Dev;
 
 /// <summary>
-/// Where a cluster of <see cref="DevCommand"/> keeps everything: a directory for each node, and the cluster's own name, which no other
-/// such cluster has, so that two that know each other's ports from before never become one. Held by one process at a time.
+/// The data directory of a <see cref="DevCommand"/> cluster. It contains a subdirectory for each node, and a file with a unique cluster
+/// name, so that two development clusters that reuse each other's ports never merge. Only one process at a time can open it.
 /// </summary>
 internal sealed class DevDirectory : IDisposable
 {
@@ -30,12 +30,12 @@ internal sealed class DevDirectory : IDisposable
     /// <summary>The cluster's name.</summary>
     public string Cluster { get; private set; } = "";
 
-    /// <summary>How many nodes have been here.</summary>
+    /// <summary>The number of nodes that have data in this directory from an earlier run.</summary>
     public int NodesHeld => Enumerable.Range(1, DevPlan.NodesMax).LastOrDefault(number => Directory.Exists(NodePath(number)));
 
-    /// <summary>Opens <paramref name="path"/>, which is created if need be; null makes a temporary one.</summary>
-    /// <exception cref="BadInputException">It is something else's.</exception>
-    /// <exception cref="DirectoryInUseException">Another process has it.</exception>
+    /// <summary>Opens or creates the directory at <paramref name="path"/>. If the path is null, creates a temporary directory.</summary>
+    /// <exception cref="BadInputException">The path contains files that don't belong to <c>swim dev</c>.</exception>
+    /// <exception cref="DirectoryInUseException">Another process has the directory open.</exception>
     public static DevDirectory Open(string? path)
     {
         if (path is not null) CheckIsOurs(path);
@@ -52,10 +52,10 @@ internal sealed class DevDirectory : IDisposable
         }
     }
 
-    /// <summary>Where the node with that index keeps its data.</summary>
+    /// <summary>Returns the data directory of the node with the given zero-based index.</summary>
     public string Of(int node) => NodePath(node + 1);
 
-    /// <summary>Gives it free; a temporary one is gone after that.</summary>
+    /// <summary>Releases the lock, and deletes the directory if it is temporary.</summary>
     public void Dispose()
     {
         _disk.Dispose();
@@ -67,7 +67,7 @@ internal sealed class DevDirectory : IDisposable
         if (path.Length == 0) throw new BadInputException("--data is empty: name a directory.");
         if (File.Exists(path)) throw new BadInputException($"--data {path} is a file: name a directory.");
         if (!Directory.Exists(path) || File.Exists(System.IO.Path.Combine(path, NameFile))) return;
-        // What a start that was cut short leaves behind is not in the way.
+        // The files that an interrupted first start leaves behind are acceptable.
         var foreign = Directory.EnumerateFileSystemEntries(path).Select(System.IO.Path.GetFileName).FirstOrDefault(static name => name is not ("lock" or NameFile + ".tmp"));
         if (foreign is not null) throw new BadInputException($"--data {path} is not empty and not a directory of 'swim dev' (it contains '{foreign}'): name an empty or new one.");
     }

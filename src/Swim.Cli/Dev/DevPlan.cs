@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace Swim.Cli.Dev;
 
-/// <summary>What <c>swim dev</c> was asked for.</summary>
-/// <param name="Nodes">How many nodes; null for as many as the directory holds.</param>
-/// <param name="Port">The first gRPC port; 0 for any.</param>
-/// <param name="Data">The directory to keep; null for a temporary one.</param>
-/// <param name="AllowShell">Whether <c>shell:exec</c> may run.</param>
-/// <param name="LogLevel">As written.</param>
+/// <summary>The options of <c>swim dev</c>, and the node count and ports that follow from them.</summary>
+/// <param name="Nodes">The number of nodes, or null to use the number that the data directory contains.</param>
+/// <param name="Port">The first node's gRPC port, or 0 for any free ports.</param>
+/// <param name="Data">The persistent data directory, or null for a temporary directory.</param>
+/// <param name="AllowShell">True if <c>shell:exec</c> tasks may run.</param>
+/// <param name="LogLevel">The log level as the user typed it.</param>
 internal sealed record DevPlan(int? Nodes, int Port, string? Data, bool AllowShell, string LogLevel)
 {
-    /// <summary>More say nothing that fewer do not, and one process has to carry them all.</summary>
+    /// <summary>The maximum number of nodes. A larger cluster shows nothing new, and one process has to run all nodes.</summary>
     public const int NodesMax = 16;
 
     public const int NodesDefault = 3;
@@ -20,34 +20,34 @@ internal sealed record DevPlan(int? Nodes, int Port, string? Data, bool AllowShe
     private const int PortsOfNode = 3;
     private const int PortStep = 10;
 
-    /// <summary>The elastic pools of the first node; null for none.</summary>
+    /// <summary>The file that defines the first node's elastic worker pools, or null.</summary>
     public string? PoolsFile { get; init; }
 
-    /// <summary>The MCP servers of the first node; null for none.</summary>
+    /// <summary>The file that defines the first node's MCP servers, or null.</summary>
     public string? McpServersFile { get; init; }
 
-    /// <summary>True: the nodes ask for tokens.</summary>
+    /// <summary>True if the nodes use TLS and require tokens.</summary>
     public bool HasTls { get; init; }
 
-    /// <summary>The secrets of all nodes; null for none.</summary>
+    /// <summary>The source of secrets for all nodes, or null.</summary>
     public string? Secrets { get; init; }
 
-    /// <summary>How many nodes to start where the directory holds <paramref name="held"/>.</summary>
-    /// <exception cref="BadInputException">The number is out of range, or less than the directory holds.</exception>
+    /// <summary>Returns the number of nodes to start if the data directory already contains <paramref name="held"/> nodes.</summary>
+    /// <exception cref="BadInputException">The number is out of range, or less than the directory contains.</exception>
     public int NodesOver(int held)
     {
         var nodes = Nodes ?? (held > 0 ? held : NodesDefault);
         if (nodes is < 1 or > NodesMax) throw Fault($"--nodes {nodes} is out of range: give 1 to {NodesMax}.");
-        // A node that is missing keeps its place on the ring: the others would wait for it for ever.
+        // A node that isn't started would keep its position on the hash ring, and the other nodes would wait for it forever.
         if (nodes < held) throw Fault($"--nodes {nodes} is less than the {held} nodes in {Data}: use {held} or more, or another directory.");
         return nodes;
     }
 
-    /// <summary>The gRPC port of a node, HTTP and UDP being the next two; 0 where any will do.</summary>
+    /// <summary>Returns a node's gRPC port, or 0 for any free port. Its HTTP and UDP ports are the next two.</summary>
     public int PortOf(int node) => Port == 0 ? 0 : Port + (PortStep * node);
 
-    /// <summary>Every port that must be free.</summary>
-    /// <exception cref="BadInputException">One of them is no port.</exception>
+    /// <summary>Returns every port that must be free.</summary>
+    /// <exception cref="BadInputException">A port would be out of range.</exception>
     public IReadOnlyList<int> Ports(int nodes)
     {
         if (Port == 0) return [];

@@ -8,8 +8,8 @@ using Swim.Node.Configuration;
 namespace Swim.Cli.Dev;
 
 /// <summary>
-/// One run of <c>swim dev</c>, from the plan to the exit code. Apart from the command, which help and completion make too and which
-/// should not cost them the loading of a node.
+/// Runs <c>swim dev</c>: starts the cluster, prints its addresses, and waits for Ctrl+C or a failure. This code is separate from
+/// <c>DevCommand</c>, so that help and completion, which create every command, don't load the node's assemblies.
 /// </summary>
 internal static class DevRun
 {
@@ -37,7 +37,7 @@ internal static class DevRun
     {
         var begun = Stopwatch.GetTimestamp();
         var level = LevelOf(plan.LogLevel);
-        // Before the directory is made: what cannot be started leaves nothing.
+        // The options are validated before the directory is created, so that a rejected command leaves nothing behind.
         _ = plan.Ports(plan.NodesOver(0));
         var faults = new NodeOptions { PoolsFile = plan.PoolsFile, McpServersFile = plan.McpServersFile }.Validate().ToList();
         if (faults.Count > 0) throw new BadInputException(string.Join(' ', faults));

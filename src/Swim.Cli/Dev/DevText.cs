@@ -6,10 +6,12 @@ using Swim.Node.Configuration;
 
 namespace Swim.Cli.Dev;
 
-/// <summary>What <c>swim dev</c> prints when all nodes are ready.</summary>
+/// <summary>Formats the message that <c>swim dev</c> prints when all nodes are ready.</summary>
 internal static class DevText
 {
-    /// <summary>How the command was called, where it is not <c>swim</c>; <c>scripts/swim.sh</c> sets it.</summary>
+    /// <summary>
+    /// The environment variable with the command to show in examples instead of <c>swim</c>. <c>scripts/swim.sh</c> sets it.
+    /// </summary>
     public const string CommandVariable = "SWIM_COMMAND";
 
     private const string Hello = """{name: hello, tasks: [{id: greet, tool: "builtin:echo", arguments: {value: "Hello from every node"}}], output: "$OUTPUT[greet]"}""";
@@ -17,7 +19,7 @@ internal static class DevText
     // On Windows, the commands are for PowerShell.
     private static string SetVariable => OperatingSystem.IsWindows() ? "$env:" : "export ";
 
-    /// <summary>The addresses and a first command, for people.</summary>
+    /// <summary>Returns the addresses and an example command as text.</summary>
     public static string Ready(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan took, Func<string, string?> environment)
     {
         var lines = new List<string>
@@ -32,7 +34,7 @@ internal static class DevText
         return string.Join(Environment.NewLine, lines);
     }
 
-    /// <summary>The same in one line, for programs.</summary>
+    /// <summary>Returns the addresses as one line of JSON.</summary>
     public static string ReadyJson(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan took) => new JsonObject
     {
         ["ready"] = true,
@@ -51,7 +53,7 @@ internal static class DevText
 
     private static string PageOf(NodeHost node) => $"{(node.Parts.Security is null ? "http" : "https")}://{Address(node.HttpPort)}/";
 
-    // Of the last node, so that it is seen that any will do.
+    // The example connects to the last node, to show that any node accepts workflows.
     private static string FirstCommand(IReadOnlyList<NodeHost> nodes, string command) =>
         $"echo '{Hello}' | {command} run - -s {Address(nodes[^1].GrpcPort)}";
 

@@ -3,10 +3,12 @@ using System.Net.Sockets;
 
 namespace Swim.Cli.Dev;
 
-/// <summary>Looks whether ports can be had before anything is started: a message about all of them is worth more than the first node's failure.</summary>
+/// <summary>
+/// Checks that ports are free before <c>swim dev</c> starts any node, so that one message can list all conflicts instead of only the first.
+/// </summary>
 internal static class FreePorts
 {
-    /// <summary>Those of <paramref name="ports"/> that something on this machine listens on at loopback, by TCP or UDP.</summary>
+    /// <summary>Returns the <paramref name="ports"/> that can't be bound on the loopback address for TCP or UDP.</summary>
     public static IReadOnlyList<int> Taken(IReadOnlyList<int> ports) =>
         [.. ports.Where(static port => !CanBind(port, SocketType.Stream, ProtocolType.Tcp) || !CanBind(port, SocketType.Dgram, ProtocolType.Udp))];
 

@@ -4,23 +4,29 @@ using Swim.Node.Drawing;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary>A task in a drawing, or the workflow around all of them. Its texts come from users; each format makes them safe.</summary>
+/// <summary>
+/// The format-independent model that <c>swim graph</c> draws. A box is a task, or the workflow that contains all tasks, and <c>Facts</c>
+/// are the lines of detail below its ID. The strings come from users, so each output format must escape them.
+/// </summary>
 internal sealed record Box(string Id, IReadOnlyList<string> Facts) : IBox
 {
     private const int ColumnsMax = 64;
 
+    /// <summary>The IDs of the sibling boxes that this box depends on.</summary>
     public IReadOnlyList<string> After { get; init; } = [];
 
-    /// <summary>The tasks of the child that it runs.</summary>
+    /// <summary>The tasks of the workflow, or of the child workflow that this task runs.</summary>
     public IReadOnlyList<Box> Inner { get; init; } = [];
 
-    /// <summary>Empty in a plan.</summary>
+    /// <summary>The task's state, or an empty string if the graph shows a document instead of a run.</summary>
     public string State { get; init; } = "";
 
-    /// <summary>When it ran, counted from the submission; null where it did not.</summary>
+    /// <summary>When the task ran, in milliseconds since the workflow was submitted, or null if it didn't run.</summary>
     public (long FromMs, long ToMs)? Time { get; init; }
 
-    /// <summary>What a picture shows of it. XML cannot hold the two characters that are replaced here.</summary>
+    /// <summary>
+    /// The lines of text that DOT and SVG output show in the box. U+FFFE and U+FFFF are replaced, because XML doesn't allow them.
+    /// </summary>
     public IEnumerable<string> Label => Facts.Prepend($"{Id}  {State}".TrimEnd()).Select(static line =>
         TextWidth.Cut(Printable.Line(line, 4 * ColumnsMax), ColumnsMax, "…").Replace('\uFFFE', '\uFFFD').Replace('\uFFFF', '\uFFFD'));
 
@@ -34,7 +40,7 @@ internal sealed record Box(string Id, IReadOnlyList<string> Facts) : IBox
         _ => "#f6f8fa",
     };
 
-    /// <summary>The first few names, and how many more there are.</summary>
+    /// <summary>Returns the first few names, followed by the number of remaining names.</summary>
     public static string Some(IReadOnlyList<string> names, int most) =>
         string.Join(", ", names.Take(most)) + (names.Count > most ? $" and {names.Count - most} more" : "");
 }

@@ -2,7 +2,10 @@ using Swim.Node.Drawing;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary>Boxes in the language of Graphviz. Nodes are named by their place, so users' text stands only in labels.</summary>
+/// <summary>
+/// Writes a graph of tasks in the DOT language of Graphviz. Nodes are named by their position, so that text from users appears only in
+/// labels.
+/// </summary>
 internal static class DotGraph
 {
     public static void Write(TextWriter writer, Box root)
@@ -35,7 +38,7 @@ internal static class DotGraph
         writer.WriteLine($"{indent}}}");
     }
 
-    // An arrow cannot end at a cluster. It goes to a node in it, and is cut at the border.
+    // A Graphviz edge can't end at a cluster. It connects to the first or last node inside the cluster, and is clipped at the border.
     private static string NodeIn(Box box, string name, bool isExit)
     {
         if (box.Inner.Count == 0) return name;
@@ -44,7 +47,7 @@ internal static class DotGraph
         return NodeIn(box.Inner[at], $"{name}_{at}", isExit);
     }
 
-    // Graphviz also reads the entities of HTML in a label.
+    // Graphviz also decodes HTML entities in labels, so ampersands are escaped too.
     private static string LabelOf(Box box) => "\"" + string.Concat(box.Label.Select(static line =>
         line.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("&", "&amp;") + "\\l")) + "\"";
 }

@@ -6,7 +6,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary>Who could run a task now. <paramref name="Fault"/> says why that is not known; null where it is.</summary>
+/// <summary>
+/// A snapshot of the nodes and workers that currently accept tasks, from which <c>swim plan</c> shows who could run each task. If the
+/// cluster couldn't be queried, <paramref name="Fault"/> is the error message; otherwise it is null.
+/// </summary>
 internal sealed record Executors(IReadOnlyList<Member> Nodes, IReadOnlyList<WorkerGroup> Groups, string? Fault = null)
 {
     private const int NamedMax = 16;
@@ -30,7 +33,9 @@ internal sealed record Executors(IReadOnlyList<Member> Nodes, IReadOnlyList<Work
         }
     }
 
-    /// <summary>The first names of nodes and workers, and the counts of all.</summary>
+    /// <summary>
+    /// Returns the nodes and workers that can run a task with the given requirements: the first few names, and the totals.
+    /// </summary>
     public JsonObject Of(TaskNeed need)
     {
         var needs = ToolCatalog.CapabilitiesFor(need);

@@ -3,7 +3,7 @@ using Swim.Cli.Commands;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary><c>swim graph</c>: draws the plan of a document, or the trace of a run.</summary>
+/// <summary>Implements <c>swim graph</c>, which draws the tasks of a workflow document or of a run as text, DOT or SVG.</summary>
 internal sealed class GraphCommand
 {
     private readonly Command _command = new("graph", "Draws the tasks of a workflow document, or of a run with states, nodes and times.");

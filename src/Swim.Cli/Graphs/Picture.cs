@@ -5,7 +5,8 @@ using Swim.Node.Drawing;
 namespace Swim.Cli.Graphs;
 
 /// <summary>
-/// A box with its size, and the places of what is in it, in pixels from its own corner. Steps go from top to bottom.
+/// The pixel layout of one box of an SVG graph: its size, and the positions of the boxes inside it, relative to its top-left corner. The
+/// inner boxes are arranged in dependency layers from top to bottom.
 /// </summary>
 internal sealed class Picture
 {
@@ -32,7 +33,10 @@ internal sealed class Picture
 
     public Lanes Lanes { get; }
 
-    /// <summary>For each place of <see cref="Lanes"/>. Each is as high as its step.</summary>
+    /// <summary>
+    /// The rectangle of each vertex of <see cref="Lanes"/>: first the inner boxes, then the waypoints of arrows that cross layers. Each
+    /// rectangle is as high as its layer.
+    /// </summary>
     public IReadOnlyList<Rectangle> Places { get; }
 
     public Size Size { get; }

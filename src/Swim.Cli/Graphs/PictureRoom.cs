@@ -1,6 +1,9 @@
 namespace Swim.Cli.Graphs;
 
-/// <summary>The limits of one picture. The time of a layout grows with the square of its size.</summary>
+/// <summary>
+/// Limits the size of an SVG graph, because the time to lay it out grows with the square of its size. A vertex is a task, or a waypoint of
+/// an arrow that crosses a layer.
+/// </summary>
 internal sealed class PictureRoom
 {
     private const int PlacesMax = 4_000, ArrowsMax = 8_000;

@@ -8,12 +8,13 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Cli.Graphs;
 
 /// <summary>
-/// What a document becomes, as JSON. It is made from the form that nodes store, so it has every field that counts for a run. Without
-/// <paramref name="executors"/> it does not say who would run a task.
+/// Converts a workflow definition to the JSON that <c>swim plan</c> prints and <c>swim graph</c> draws. The JSON is derived from the
+/// canonical form that nodes store, so it includes every field that affects a run. If <paramref name="executors"/> is null, it doesn't say
+/// which nodes could run each task.
 /// </summary>
 internal sealed class Plan(Executors? executors)
 {
-    /// <summary>The lists of tasks, in the order in which they start.</summary>
+    /// <summary>The names of a workflow's task lists, in the order in which they start.</summary>
     public static readonly string[] Sections = ["tasks", "on_failure", "finally"];
 
     private const int DepthMax = 128;
@@ -79,6 +80,7 @@ internal sealed class Plan(Executors? executors)
         plan["runs_on"] = found.DeepClone();
     }
 
+    /// <summary>Copies the fields that the plan doesn't have yet. Fields that start with <c>$</c> are internal and are skipped.</summary>
     private static JsonObject Complete(JsonObject plan, JsonObject stored)
     {
         foreach (var (name, value) in stored.Where(field => field.Key[0] != '$' && !plan.ContainsKey(field.Key)))

@@ -2,7 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary>A <see cref="Plan"/> as boxes. They show only what decides whether and how often a task runs.</summary>
+/// <summary>
+/// Converts the JSON from <see cref="Plan"/> to the boxes that <c>swim graph</c> draws. A box shows only the settings that determine
+/// whether and how often its task runs.
+/// </summary>
 internal static class PlanBoxes
 {
     private static readonly string[] Shown =
@@ -13,7 +16,7 @@ internal static class PlanBoxes
 
     public static Box Of(JsonObject plan) => new($"{plan["name"]}", [.. FactsOf(plan)]) { Inner = InnerOf(plan) };
 
-    // A list of clean-up tasks starts after all that is before it, so it is one box.
+    // The on_failure and finally lists each start after everything before them, so each list is drawn as one box.
     private static List<Box> InnerOf(JsonObject body)
     {
         var boxes = Plan.TasksOf(body, "tasks").Select(OfTask).ToList();

@@ -7,7 +7,9 @@ using Swim.Node.Documents;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary><c>swim plan</c>: what a document becomes, and who would run its tasks.</summary>
+/// <summary>
+/// Implements <c>swim plan</c>, which shows how a workflow document would be executed, and which nodes could run each task.
+/// </summary>
 internal static class PlanCommand
 {
     public static Command Create(CommandRunner runner)
@@ -25,7 +27,8 @@ internal static class PlanCommand
     }
 
     /// <summary>
-    /// Reads the document without a cluster, so all that some cluster could allow is allowed. Null after its errors were printed.
+    /// Parses the document locally, and permits everything that some cluster could permit. If the document is invalid, prints its errors
+    /// and returns null.
     /// </summary>
     public static async Task<WorkflowDefinition?> ReadAsync(
         CommandRun run, DocumentFile file, ParseResult parsed, CancellationToken cancel)

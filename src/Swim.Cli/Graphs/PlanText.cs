@@ -4,7 +4,9 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary>A <see cref="Plan"/> for people: a line for each task and each of its settings, with children indented.</summary>
+/// <summary>
+/// Formats the JSON from <see cref="Plan"/> as text: one line for each task and for each of its settings, with child workflows indented.
+/// </summary>
 internal static class PlanText
 {
     private const int LineMax = 160;
@@ -16,7 +18,10 @@ internal static class PlanText
         WriteBody(writer, plan, "");
     }
 
-    /// <summary>The settings of a task or a body. The arguments of a control task count as settings.</summary>
+    /// <summary>
+    /// Returns the settings of a task or a workflow body, except those with default values. The arguments of a control task, such as a loop
+    /// or a wait, count as settings.
+    /// </summary>
     public static IEnumerable<(string Name, string Text)> Settings(JsonObject plan) =>
         from outer in plan
         from field in outer.Key == "arguments" && ControlTools.Has($"{plan["tool"]}") ? outer.Value!.AsObject().ToArray() : [outer]

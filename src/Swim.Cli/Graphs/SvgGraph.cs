@@ -2,7 +2,9 @@ using System.Security;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary>Boxes as an SVG without scripts or links. It is ASCII, so that it survives any encoding of the terminal.</summary>
+/// <summary>
+/// Writes a graph of tasks as an SVG image without scripts or links. The output is pure ASCII, so that it survives any terminal encoding.
+/// </summary>
 internal static class SvgGraph
 {
     private const string Ink = "#57606a";
@@ -39,7 +41,7 @@ internal static class SvgGraph
         writer.WriteLine($"""<text x="{Picture.Margin}" y="{baseline}"{weight}>{Escaped(line)}</text>""");
     }
 
-    // Straight down to the end of its step; it bends only between steps.
+    // The line runs straight down to the bottom of its layer, and curves only in the gap between layers.
     private static void WriteLink(TextWriter writer, Picture picture, int from, int to)
     {
         var (start, end) = (picture.Places[from], picture.Places[to]);

@@ -4,7 +4,9 @@ using Swim.Node.Drawing;
 
 namespace Swim.Cli.Graphs;
 
-/// <summary>Boxes as lines of text, in the order of their steps. Those of a run have a bar for their time.</summary>
+/// <summary>
+/// Writes a graph of tasks as a text table, ordered by dependency layer. For a run, each task also gets a bar that shows when it ran.
+/// </summary>
 internal static class TextGraph
 {
     private const int BarColumns = 20, NamedMax = 3, FactMax = 80;
@@ -18,7 +20,7 @@ internal static class TextGraph
         table.WriteTo(writer);
     }
 
-    /// <summary>The same for programs.</summary>
+    /// <summary>Returns the graph as JSON.</summary>
     public static JsonObject ToJson(Box box) => new()
     {
         ["id"] = box.Id,
@@ -42,7 +44,7 @@ internal static class TextGraph
         }
     }
 
-    // Clocks of nodes differ, so a task may seem to lie outside its run.
+    // The bar is clamped, because clock skew between nodes can put a task outside its run's time span.
     private static string Bar(Box box, long wholeMs)
     {
         if (box.Time is not var (fromMs, toMs)) return "";

@@ -7,7 +7,8 @@ using Swim.V1;
 namespace Swim.Cli.Graphs;
 
 /// <summary>
-/// A run and its children as boxes. A loop shows <paramref name="elements"/> of its elements, and one box for the others.
+/// Reads a run and its child workflows from the cluster, and converts them to the boxes that <c>swim graph</c> draws. A loop shows at most
+/// <paramref name="elements"/> of its elements, and one box that summarizes the rest.
 /// </summary>
 internal sealed class TraceBoxes(CommandRun run, string space, int elements)
 {
@@ -56,7 +57,8 @@ internal sealed class TraceBoxes(CommandRun run, string space, int elements)
         }
     }
 
-    // The tasks of a loop end in .0, .1 and so on. Folding a single element would save nothing.
+    // Returns the tasks to hide if the workflow is a loop, which is recognized by task IDs that end in .0, .1 and so on. A single element
+    // is never hidden, because its summary would take the same space.
     private List<V1.Task> Folded(IEnumerable<V1.Task> tasks)
     {
         var all = tasks.GroupBy(static task => Path.GetExtension(task.Id)).ToList();

@@ -3,14 +3,15 @@ using Swim.Cli.Output;
 namespace Swim.Cli.Live;
 
 /// <summary>
-/// Says what a command waits for when that takes more than a second: a line on standard error with a wheel and the time, taken away at the
-/// end; on a plain terminal one line that stays; nothing where standard error is no terminal. Nothing else is written meanwhile.
+/// Tells the user what a command is waiting for if the wait takes more than a second. An interactive terminal gets a spinner with the
+/// elapsed time on standard error, which is erased afterward. A plain terminal gets one permanent line, and redirected output gets nothing.
+/// The caller must not write anything else in the meantime.
 /// </summary>
 public static class Activity
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    /// <summary>Waits for <paramref name="work"/>; <paramref name="doing"/> says what for.</summary>
+    /// <summary>Waits for <paramref name="work"/>, and shows <paramref name="doing"/> if the wait is long.</summary>
     public static async Task<T> ShowAsync<T>(Terminal terminal, string doing, Task<T> work)
     {
         if (terminal.ErrorScreen is not { } screen || await IsDoneAsync(terminal, work, Patience).ConfigureAwait(false)) return await work.ConfigureAwait(false);

@@ -4,11 +4,12 @@ using Swim.Cli.Output;
 namespace Swim.Cli.Live;
 
 /// <summary>
-/// Draws frames one over the other at the end of a terminal's text. A frame is one write, in which only lines that changed are drawn
-/// again, so nothing flickers; terminals that know synchronized output (DEC private mode 2026) show it at once. Used by one thread at a time.
+/// Redraws a block of lines (a frame) in place at the bottom of a terminal's output. Each frame is a single write that redraws only the
+/// changed lines, so nothing flickers. Terminals that support synchronized output (DEC private mode 2026) show the frame atomically. This
+/// class isn't thread-safe.
 /// </summary>
-/// <param name="writer">The terminal.</param>
-/// <param name="size">Its size at the moment.</param>
+/// <param name="writer">The terminal's output.</param>
+/// <param name="size">Returns the terminal's current size.</param>
 public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
 {
     private const string Begin = "\u001b[?2026h";
@@ -20,7 +21,7 @@ public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
     private string[] _drawn = [];
     private int[] _widths = [];
 
-    /// <summary>Puts a frame in the place of the one before. It must be lower than the terminal.</summary>
+    /// <summary>Replaces the previous frame. Lines and columns that don't fit in the terminal are cut off.</summary>
     public void Paint(IReadOnlyList<StyledLine> frame)
     {
         var now = size();
@@ -39,7 +40,7 @@ public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
         (_drawnFor, _drawn, _widths) = (now, lines, [.. frame.Take(lines.Length).Select(line => Math.Min(line.Width, columns))]);
     }
 
-    /// <summary>Takes the last frame away; the cursor is where its first line was.</summary>
+    /// <summary>Erases the last frame, and leaves the cursor where its first line was.</summary>
     public void Erase()
     {
         if (_drawn.Length == 0) return;
@@ -47,7 +48,8 @@ public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
         _drawn = [];
     }
 
-    // After a window became narrower, a terminal has broken each line that no longer fits into several.
+    // Returns the escape sequence that moves the cursor to the frame's first line. If the window has become narrower, the terminal has
+    // wrapped the lines that no longer fit, so the frame takes more rows.
     private string Up(ScreenSize now)
     {
         if (_drawn.Length == 0) return "";

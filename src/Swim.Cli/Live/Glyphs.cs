@@ -2,12 +2,15 @@ using Swim.V1;
 
 namespace Swim.Cli.Live;
 
-/// <summary>The signs a view is drawn with, each one column wide but the branches of a tree, which are three.</summary>
+/// <summary>
+/// The symbols with which live output is drawn, in a Unicode and an ASCII set. State symbols are one column wide, and tree branches are
+/// three.
+/// </summary>
 public sealed record Glyphs
 {
     private const int SpinMs = 100;
 
-    /// <summary>For terminals that show Unicode.</summary>
+    /// <summary>The symbols for terminals that support Unicode.</summary>
     public static readonly Glyphs Unicode = new()
     {
         Spinner = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏",
@@ -28,7 +31,7 @@ public sealed record Glyphs
         Empty = '░',
     };
 
-    /// <summary>For all others.</summary>
+    /// <summary>The symbols for all other terminals.</summary>
     public static readonly Glyphs Ascii = new()
     {
         Spinner = "|/-\\",
@@ -49,61 +52,61 @@ public sealed record Glyphs
         Empty = '.',
     };
 
-    /// <summary>The signs for that terminal.</summary>
+    /// <summary>Returns the symbols that the terminal supports.</summary>
     public static Glyphs Of(Screen screen) => screen.IsUnicode ? Unicode : Ascii;
 
-    /// <summary>The turns of a wheel.</summary>
+    /// <summary>The frames of the spinner animation, one character each.</summary>
     public required string Spinner { get; init; }
 
-    /// <summary>Waits for others.</summary>
+    /// <summary>A task that is waiting for its dependencies.</summary>
     public required string Pending { get; init; }
 
-    /// <summary>Given to a node, not begun.</summary>
+    /// <summary>A task that is assigned to a node but hasn't started.</summary>
     public required string Claimed { get; init; }
 
-    /// <summary>Failed, and will be tried again.</summary>
+    /// <summary>A task that failed and will be retried.</summary>
     public required string RetryWait { get; init; }
 
-    /// <summary>Done.</summary>
+    /// <summary>A task or workflow that succeeded.</summary>
     public required string Succeeded { get; init; }
 
-    /// <summary>Failed for good.</summary>
+    /// <summary>A task or workflow that failed permanently.</summary>
     public required string Failed { get; init; }
 
-    /// <summary>Ended by whoever asked for it.</summary>
+    /// <summary>A task or workflow that was cancelled.</summary>
     public required string Cancelled { get; init; }
 
-    /// <summary>Not run, since a dependency did not succeed.</summary>
+    /// <summary>A task that didn't run because a dependency didn't succeed.</summary>
     public required string Skipped { get; init; }
 
-    /// <summary>Done in part.</summary>
+    /// <summary>A workflow that partially succeeded.</summary>
     public required string Partial { get; init; }
 
-    /// <summary>A branch with others below it.</summary>
+    /// <summary>A tree branch that has more siblings below it.</summary>
     public required string Fork { get; init; }
 
-    /// <summary>The last branch.</summary>
+    /// <summary>The last tree branch among its siblings.</summary>
     public required string Last { get; init; }
 
-    /// <summary>Passes by a branch further in.</summary>
+    /// <summary>The vertical line that continues an outer branch past nested rows.</summary>
     public required string Bar { get; init; }
 
-    /// <summary>Stands before the other dependencies of a task.</summary>
+    /// <summary>The arrow before the list of a task's additional dependencies.</summary>
     public required string After { get; init; }
 
-    /// <summary>Stands for what was cut off.</summary>
+    /// <summary>The marker for truncated text.</summary>
     public required string Ellipsis { get; init; }
 
-    /// <summary>The part of a progress bar that is done.</summary>
+    /// <summary>The completed part of a progress bar.</summary>
     public required char Full { get; init; }
 
-    /// <summary>The part of a progress bar that is not.</summary>
+    /// <summary>The remaining part of a progress bar.</summary>
     public required char Empty { get; init; }
 
-    /// <summary>The wheel at a time, turned every 100 ms.</summary>
+    /// <summary>Returns the spinner's frame for a point in time. The spinner advances every 100 ms.</summary>
     public string SpinnerAt(long unixMs) => Spinner[(int)(Math.Max(0, unixMs) / SpinMs % Spinner.Length)].ToString();
 
-    /// <summary>The sign and tint of a task.</summary>
+    /// <summary>Returns the symbol and color for a task's state.</summary>
     public (string Sign, Tint Tint) Of(TaskState state, long nowUnixMs) => state switch
     {
         TaskState.Claimed => (Claimed, Tint.Busy),
@@ -116,7 +119,7 @@ public sealed record Glyphs
         _ => (Pending, Tint.Dim),
     };
 
-    /// <summary>The sign and tint of a workflow.</summary>
+    /// <summary>Returns the symbol and color for a workflow's state.</summary>
     public (string Sign, Tint Tint) Of(WorkflowState state, long nowUnixMs) => state switch
     {
         WorkflowState.Succeeded => (Succeeded, Tint.Good),

@@ -3,13 +3,16 @@ using Swim.V1;
 
 namespace Swim.Cli.Live;
 
-/// <summary>A workflow on a terminal, drawn anew when it changes and ten times a second. May be used from several threads.</summary>
+/// <summary>
+/// The live display of a workflow in <c>swim run</c> and <c>swim watch</c>. It is redrawn when the workflow changes, and on a timer for the
+/// spinner and the elapsed times. This class is thread-safe.
+/// </summary>
 public sealed class LiveView
 {
-    /// <summary>The time between two frames where nothing changed, and the longest that a change waits to be drawn.</summary>
+    /// <summary>The time between frames if nothing changes, which is also the longest that a change waits to be drawn.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    // More often than this nobody sees it; a state that comes sooner is drawn with the next one.
+    // Faster redraws wouldn't be noticeable. An update that arrives sooner is drawn with the next frame.
     private static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(30);
 
     private readonly Lock _drawing = new();
@@ -22,11 +25,11 @@ public sealed class LiveView
     private Workflow? _workflow;
     private long _painted;
 
-    /// <summary>A view that shows nothing before its first frame.</summary>
-    /// <param name="terminal">Draws on its standard output.</param>
-    /// <param name="screen">What that is.</param>
-    /// <param name="workflowId">Named until its first state is known.</param>
-    /// <param name="nameOf">The name of a node by its id.</param>
+    /// <summary>Creates a view, without drawing anything yet.</summary>
+    /// <param name="terminal">The terminal on whose standard output the view is drawn.</param>
+    /// <param name="screen">The capabilities of that terminal.</param>
+    /// <param name="workflowId">The ID to show until the workflow's first state arrives.</param>
+    /// <param name="nameOf">Returns a node's name for its ID.</param>
     public LiveView(Terminal terminal, Screen screen, string workflowId, Func<string, string> nameOf)
     {
         (_terminal, _screen, _nameOf) = (terminal, screen, nameOf);
@@ -37,7 +40,7 @@ public sealed class LiveView
 
     private long Now => _terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Takes a new state, and draws it.</summary>
+    /// <summary>Records the workflow's new state, and draws it unless a frame was drawn very recently.</summary>
     public void Show(Workflow workflow)
     {
         lock (_drawing)
@@ -47,13 +50,13 @@ public sealed class LiveView
         }
     }
 
-    /// <summary>Draws the state of this moment.</summary>
+    /// <summary>Redraws the latest state.</summary>
     public void Tick()
     {
         lock (_drawing) Draw();
     }
 
-    /// <summary>Draws no more. The last frame stays where there is one of the workflow.</summary>
+    /// <summary>Erases the "waiting" line if no state ever arrived. A frame that shows the workflow stays on the screen.</summary>
     public void Leave()
     {
         lock (_drawing)
@@ -62,7 +65,7 @@ public sealed class LiveView
         }
     }
 
-    /// <summary>Puts the end in the place of the last frame: the whole tree, to stay.</summary>
+    /// <summary>Replaces the last frame with the complete task tree of the finished workflow, as permanent output.</summary>
     public void Finish(Workflow workflow)
     {
         lock (_drawing)

@@ -4,7 +4,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cli.Live;
 
-/// <summary>The names of nodes by their ids, as far as they are known; a courtesy, so no failure to learn them counts.</summary>
+/// <summary>
+/// A cache that maps node IDs to names for display. Names are optional, so a failure to fetch them is ignored and the IDs are shown
+/// instead.
+/// </summary>
 internal sealed class NodeNames(SwimClient client)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -13,7 +16,7 @@ internal sealed class NodeNames(SwimClient client)
     private volatile Dictionary<string, string> _names = [];
     private volatile bool _isUnknownAsked = true;
 
-    /// <summary>The name, or the first digits of an id that is not known yet.</summary>
+    /// <summary>Returns the node's name, or its abbreviated ID if the name isn't known yet.</summary>
     public string Of(string nodeId)
     {
         if (_names.TryGetValue(nodeId, out var name)) return name;
@@ -21,10 +24,10 @@ internal sealed class NodeNames(SwimClient client)
         return ShortId.OfNode(nodeId);
     }
 
-    /// <summary>True when the name is known.</summary>
+    /// <summary>Returns true if the node's name is known.</summary>
     public bool Knows(string nodeId) => _names.ContainsKey(nodeId);
 
-    /// <summary>Asks for the names once.</summary>
+    /// <summary>Fetches the names from the cluster once.</summary>
     public async Task LearnAsync(CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -36,11 +39,11 @@ internal sealed class NodeNames(SwimClient client)
         }
         catch (Exception fault) when (fault is SwimException or OperationCanceledException)
         {
-            // The ids say the same.
+            // The output falls back to node IDs.
         }
     }
 
-    /// <summary>Asks whenever a name was wanted that is not known, until the token is cancelled.</summary>
+    /// <summary>Fetches the names again whenever an unknown node was looked up, until the token is cancelled.</summary>
     public async Task KeepLearningAsync(CancellationToken cancel)
     {
         while (!cancel.IsCancellationRequested)

@@ -2,37 +2,40 @@ using System.Text;
 
 namespace Swim.Cli.Live;
 
-/// <summary>What a piece of text says by its colour; never by its colour alone.</summary>
+/// <summary>The semantic color of a piece of terminal text. Color is never the only way in which information is conveyed.</summary>
 public enum Tint
 {
-    /// <summary>The terminal's own.</summary>
+    /// <summary>The terminal's default color.</summary>
     None,
 
-    /// <summary>Of less importance.</summary>
+    /// <summary>Secondary information.</summary>
     Dim,
 
-    /// <summary>Done as it should be.</summary>
+    /// <summary>Success.</summary>
     Good,
 
-    /// <summary>Failed.</summary>
+    /// <summary>Failure.</summary>
     Bad,
 
-    /// <summary>Under way.</summary>
+    /// <summary>Work in progress.</summary>
     Busy,
 
-    /// <summary>Needs a second look.</summary>
+    /// <summary>Something that needs attention.</summary>
     Warn,
 }
 
-/// <summary>One line for a terminal, made of pieces in tints. The texts have no control characters.</summary>
+/// <summary>
+/// One line of terminal output that consists of colored segments, and tracks its width in columns. The segments must not contain control
+/// characters.
+/// </summary>
 public sealed class StyledLine
 {
     private readonly List<(string Text, Tint Tint)> _pieces = [];
 
-    /// <summary>Columns taken so far.</summary>
+    /// <summary>The line's current width in columns.</summary>
     public int Width { get; private set; }
 
-    /// <summary>Appends a text.</summary>
+    /// <summary>Appends a segment.</summary>
     public StyledLine Add(string text, Tint tint = Tint.None)
     {
         _pieces.Add((text, tint));
@@ -40,13 +43,15 @@ public sealed class StyledLine
         return this;
     }
 
-    /// <summary>Appends a text where it fits into so many columns as a whole: half a number says something else.</summary>
+    /// <summary>Appends a segment only if all of it fits within the column limit, because a truncated number would be misleading.</summary>
     public StyledLine AddWhole(string text, int columnsMax, Tint tint = Tint.None) => Width + TextWidth.Of(text) <= columnsMax ? Add(text, tint) : this;
 
-    /// <summary>Appends spaces up to a column; nothing when the line is as wide already.</summary>
+    /// <summary>Appends spaces up to a column, unless the line is already that wide.</summary>
     public StyledLine PadTo(int column) => column > Width ? Add(new string(' ', column - Width)) : this;
 
-    /// <summary>The line, cut to so many columns, with the escape sequences of its tints where they are wanted and no spaces at its end.</summary>
+    /// <summary>
+    /// Returns the line, truncated to the column limit and without trailing spaces, optionally with ANSI color sequences.
+    /// </summary>
     public string ToText(int columnsMax, bool hasColour)
     {
         var text = new StringBuilder();

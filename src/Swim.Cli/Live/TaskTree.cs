@@ -2,23 +2,26 @@ using Task = Swim.V1.Task;
 
 namespace Swim.Cli.Live;
 
-/// <summary>A task's place in the tree.</summary>
+/// <summary>One row of a <c>TaskTree</c>.</summary>
 /// <param name="Task">The task.</param>
-/// <param name="Branches">From the outside in, whether each branch it hangs on is the last of its siblings, at most 64; its own is the last entry.</param>
-/// <param name="AlsoAfter">What it depends on beside the task it hangs on.</param>
+/// <param name="Branches">
+/// For each level from the outermost to the task's own, true if the row's ancestor (or the task itself) is the last of its siblings. Only
+/// the innermost 64 levels are kept.
+/// </param>
+/// <param name="AlsoAfter">The task's dependencies other than its parent in the tree.</param>
 public sealed record TaskRow(Task Task, IReadOnlyList<bool> Branches, IReadOnlyList<string> AlsoAfter);
 
 /// <summary>
-/// A graph of tasks as a tree: each task hangs on the dependency that has the longest chain before it, the first of these on a tie, so no
-/// task stands above one it depends on along its own branch. What comes from a node is not trusted to be a graph without circles:
-/// tasks in one, and those behind them, have their place at the root.
+/// Arranges a workflow's dependency graph as a tree for display. A task's parent is its deepest dependency, or the first of those in a tie,
+/// so a task always appears below the dependencies on its own branch. The graph comes from a node and isn't trusted to be acyclic: tasks in
+/// a cycle, and their dependents, are placed at the root.
 /// </summary>
 public static class TaskTree
 {
-    // A chain of thousands would need the square of that in branches, which nobody sees.
+    // Without a limit, a chain of thousands of tasks would need quadratic memory for levels that don't fit on the screen anyway.
     private const int BranchesMax = 64;
 
-    /// <summary>Every task once, children after their parent, siblings in the order given.</summary>
+    /// <summary>Returns one row for each task, in depth-first order, with siblings in their original order.</summary>
     public static IReadOnlyList<TaskRow> Of(IReadOnlyList<Task> tasks)
     {
         var parents = Parents(tasks);
@@ -38,7 +41,7 @@ public static class TaskTree
 
         void Open(int parent, bool[] branches)
         {
-            // The stack gives back the last one first.
+            // The children are pushed in reverse, so that the first child is popped first.
             var isLast = true;
             foreach (var child in children[parent].Reverse())
             {
@@ -48,7 +51,8 @@ public static class TaskTree
         }
     }
 
-    // The index of the task each one hangs on, -1 for the root. Kahn's order gives the depth of all before a task first.
+    // Returns the index of each task's parent, or -1 for the root. Visiting tasks in topological order (Kahn's algorithm) ensures that the
+    // depths of all dependencies are known.
     private static int[] Parents(IReadOnlyList<Task> tasks)
     {
         var index = new Dictionary<string, int>();

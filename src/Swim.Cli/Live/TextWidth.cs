@@ -3,13 +3,20 @@ using Wcwidth;
 
 namespace Swim.Cli.Live;
 
-/// <summary>How many columns of a terminal a text takes. What a reader sees as one character is measured and cut as one.</summary>
+/// <summary>
+/// Measures and truncates text in terminal columns. A grapheme cluster, which a reader sees as one character, is never split.
+/// </summary>
 public static class TextWidth
 {
-    /// <summary>The columns of a whole text. A control character counts as the one that is printed in its place.</summary>
+    /// <summary>
+    /// Returns the width of the text in columns. A control character counts as one column, for the character that is printed in its place.
+    /// </summary>
     public static int Of(string text) => CharactersOf(text).Sum(static character => character.Width);
 
-    /// <summary>As much of a text as fits into so many columns; where it is cut, <paramref name="end"/> takes the last of them if it fits.</summary>
+    /// <summary>
+    /// Returns as much of the text as fits in the given columns. If the text is truncated, <paramref name="end"/> is appended within the
+    /// limit, provided that it fits.
+    /// </summary>
     public static string Cut(string text, int columns, string end = "")
     {
         var endWidth = Of(end);

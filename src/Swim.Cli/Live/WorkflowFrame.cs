@@ -5,16 +5,16 @@ using Task = Swim.V1.Task;
 
 namespace Swim.Cli.Live;
 
-/// <summary>What a frame depends on beside the workflow.</summary>
-/// <param name="Size">Of the terminal. Frames are narrower and lower by one, so that the cursor has a place.</param>
-/// <param name="Glyphs">The signs to draw with.</param>
-/// <param name="NowUnixMs">For the time that running tasks have taken, and the wheel.</param>
-/// <param name="NameOf">The name of a node by its id.</param>
+/// <summary>The inputs for rendering a frame, other than the workflow itself.</summary>
+/// <param name="Size">The terminal's size. A frame leaves one column and one row free for the cursor.</param>
+/// <param name="Glyphs">The symbols to draw with.</param>
+/// <param name="NowUnixMs">The current time, for the spinner and the elapsed time of running tasks.</param>
+/// <param name="NameOf">Returns a node's name for its ID.</param>
 public sealed record FrameSetting(ScreenSize Size, Glyphs Glyphs, long NowUnixMs, Func<string, string> NameOf);
 
 /// <summary>
-/// A workflow drawn for a terminal: a title, the tree of its tasks, a bar of how much is done. The same workflow in the same setting gives
-/// the same lines. Where the tree is higher than the terminal, the tasks that matter most now are listed and the others counted.
+/// Renders one frame of the live view of a workflow: a title, the task tree and a progress bar. The result depends only on the workflow and
+/// the <c>FrameContext</c>. If the tree is taller than the terminal, only the most relevant tasks are listed, and the rest are counted.
 /// </summary>
 public static class WorkflowFrame
 {
@@ -22,7 +22,9 @@ public static class WorkflowFrame
     private const int OthersShownMax = 3;
     private const int BarMax = 30;
 
-    /// <summary>The lines while it runs; at least one, and fewer than the terminal's rows where it has more than one.</summary>
+    /// <summary>
+    /// Returns the lines for a running workflow: at least one line, and fewer than the terminal's rows if it has more than one.
+    /// </summary>
     public static IReadOnlyList<StyledLine> Render(Workflow workflow, FrameSetting setting)
     {
         var rows = Math.Max(1, setting.Size.Rows - 1);
@@ -32,7 +34,7 @@ public static class WorkflowFrame
         return [Title(workflow, setting), .. workflow.Tasks.Count <= room ? Tree(workflow, setting) : Choice(workflow, setting, room), bar];
     }
 
-    /// <summary>The lines once it has ended: the title and the whole tree, however high.</summary>
+    /// <summary>Returns the lines for a finished workflow: the title and the whole tree, regardless of the terminal's height.</summary>
     public static IReadOnlyList<StyledLine> RenderEnd(Workflow workflow, FrameSetting setting) => [Title(workflow, setting), .. Tree(workflow, setting)];
 
     private static StyledLine Title(Workflow workflow, FrameSetting setting)
@@ -51,7 +53,7 @@ public static class WorkflowFrame
     private static IEnumerable<StyledLine> Tree(Workflow workflow, FrameSetting setting) =>
         Lines(TaskTree.Of(workflow.Tasks).Select(row => (row.Task, Guide(row, setting), Others(row, setting.Glyphs))), setting);
 
-    // What runs, then what failed, then what waits, then what is done: each in the document's order.
+    // Selects running tasks first, then failed, pending and finished tasks. The selected tasks are listed in the document's order.
     private static IEnumerable<StyledLine> Choice(Workflow workflow, FrameSetting setting, int room)
     {
         var chosen = workflow.Tasks.Index().OrderBy(static task => Rank(task.Item.State)).ThenBy(static task => task.Index).Take(room - 1)
@@ -96,7 +98,7 @@ public static class WorkflowFrame
 
     private readonly record struct Row(Task Task, string Guide, string Others, string Node, string Tried);
 
-    // How wide each column is; 0 leaves it out, which a narrow terminal does with the node first, then the attempt, then the time.
+    // The width of each column, or 0 if the column is hidden. A narrow terminal hides the node first, then the attempt, and then the time.
     private readonly record struct Columns(int Name, int Node, int Tried, int Time)
     {
         private const int TimeWidth = 8;
@@ -113,7 +115,7 @@ public static class WorkflowFrame
         }
     }
 
-    // Very deep trees show the branches next to the task; those further out say nothing without their root.
+    // Returns the tree lines to the left of a task. A very deep tree shows only the innermost levels, in at most a third of the width.
     private static string Guide(TaskRow row, FrameSetting setting)
     {
         var levelsMax = Math.Max(1, setting.Size.Columns / 3 / 3);

@@ -9,9 +9,12 @@ using Command = System.CommandLine.Command;
 
 namespace Swim.Cli.Logs;
 
-/// <summary><c>swim log drop-unreadable</c>: gives up the ended workflows that their only owner cannot read.</summary>
-/// <param name="runner">Runs it.</param>
-/// <param name="terminal">Takes its output.</param>
+/// <summary>
+/// Implements <c>swim log drop-unreadable</c>, which permanently discards the finished workflows in a stopped node's damaged history files.
+/// It is meant for a node that has no other replica to repair them from.
+/// </summary>
+/// <param name="runner">Runs the command and reports its errors.</param>
+/// <param name="terminal">Receives the command's output.</param>
 /// <param name="inspect">Checks the log and the checkpoint of a directory without changing it.</param>
 internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal terminal, Func<string, LogInspection> inspect)
 {

@@ -3,7 +3,10 @@ using Swim.Node.Configuration;
 
 namespace Swim.Cli.Logs;
 
-/// <summary>The refusal of a command that cannot hold a directory in memory. Such a command makes its change last, with one checkpoint.</summary>
+/// <summary>
+/// Creates the error for a <c>swim log</c> command that can't load a data directory into memory. Nothing has changed at that point, because
+/// those commands write their changes last, as one checkpoint.
+/// </summary>
 internal static class LackOfMemory
 {
     public static BadInputException Of(string directory, OutOfMemoryException failure)

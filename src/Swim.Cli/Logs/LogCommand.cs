@@ -10,7 +10,10 @@ using Command = System.CommandLine.Command;
 
 namespace Swim.Cli.Logs;
 
-/// <summary><c>swim log</c>: what lies in the directory of a node that does not run. Some of its commands change it.</summary>
+/// <summary>
+/// Implements <c>swim log</c>, which inspects, verifies and converts the data directory of a stopped node. Some of its subcommands modify
+/// the directory.
+/// </summary>
 internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
 {
     public Command Create()
@@ -105,7 +108,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
 
     private static Argument<string> Directory() => new("DIR") { Description = "Data directory of the node (--data of 'swim node')." };
 
-    /// <summary>Reads a data directory, and reports whatever prevents that as a <see cref="BadInputException"/>.</summary>
+    /// <summary>Reads a data directory, and reports any failure as a <see cref="BadInputException"/>.</summary>
     internal static LogInspection Look(string directory, Func<ReadOnlyDirectory, LogInspection> inspect)
     {
         try

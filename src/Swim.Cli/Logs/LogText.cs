@@ -6,10 +6,10 @@ using Swim.Core.Storage;
 
 namespace Swim.Cli.Logs;
 
-/// <summary>What <c>swim log</c> prints.</summary>
+/// <summary>Formats the results of <c>swim log inspect</c> and <c>swim log verify</c> as text or JSON.</summary>
 internal static class LogText
 {
-    /// <summary>Everything, for people; <paramref name="buckets"/> where they were asked for.</summary>
+    /// <summary>Writes the full report as text. <paramref name="buckets"/> is null unless the user passed <c>--buckets</c>.</summary>
     public static void Write(TextWriter writer, LogInspection look, IReadOnlyList<StoredBucket>? buckets)
     {
         writer.WriteLine($"node: {look.Owner?.ToString() ?? "unknown"}");
@@ -24,7 +24,7 @@ internal static class LogText
         WriteFaults(writer, look);
     }
 
-    /// <summary>What is wrong, or that nothing is.</summary>
+    /// <summary>Writes the errors that were found, or a summary if there are none.</summary>
     public static void WriteVerdict(TextWriter writer, LogInspection look)
     {
         WriteFaults(writer, look);
@@ -33,7 +33,9 @@ internal static class LogText
         if (look.Faults.Count == 0) writer.WriteLine($"ok: records {Text(look.Segments.Sum(static file => file.Records))}, buckets of the checkpoint {Text(look.Checkpoint?.Parts.Sum(static part => part.Buckets) ?? 0)}");
     }
 
-    /// <summary>One line for programs; <paramref name="buckets"/> where they were asked for.</summary>
+    /// <summary>
+    /// Returns the full report as one line of JSON. <paramref name="buckets"/> is null unless the user passed <c>--buckets</c>.
+    /// </summary>
     public static string Json(LogInspection look, IReadOnlyList<StoredBucket>? buckets = null)
     {
         var json = ToJson(look);

@@ -8,9 +8,11 @@ using Command = System.CommandLine.Command;
 
 namespace Swim.Cli.Logs;
 
-/// <summary><c>swim log restamp</c>: mends the directory of a node that has run with its clock ahead.</summary>
-/// <param name="runner">Runs it.</param>
-/// <param name="terminal">Takes its output.</param>
+/// <summary>
+/// Implements <c>swim log restamp</c>, which resets future timestamps in the data directory of a node that ran with its clock set ahead.
+/// </summary>
+/// <param name="runner">Runs the command and reports its errors.</param>
+/// <param name="terminal">Receives the command's output.</param>
 /// <param name="verify">Checks a directory without changing it.</param>
 internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Func<string, LogInspection> verify)
 {

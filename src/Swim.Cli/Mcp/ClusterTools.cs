@@ -11,7 +11,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Mcp;
 
-/// <summary>The tools of <c>swim mcp</c>. Each is one call of the API in one namespace, and answers its message as JSON.</summary>
+/// <summary>
+/// The tools that <c>swim mcp</c> offers to Model Context Protocol (MCP) clients. Each tool makes one API call in a fixed namespace, and
+/// returns the response as JSON. The names of the public methods and their parameters are part of the protocol.
+/// </summary>
 internal sealed class ClusterTools(SwimClient client, string @namespace)
 {
     private const int PageSize = 20;

@@ -3,7 +3,10 @@ using Swim.Cli.Commands;
 
 namespace Swim.Cli.Mcp;
 
-/// <summary><c>swim mcp</c>: the cluster as an MCP server. It names no type of the SDK, so other commands do not load that.</summary>
+/// <summary>
+/// Implements <c>swim mcp</c>, which exposes the cluster as a Model Context Protocol (MCP) server. This class refers to no type of the MCP
+/// SDK, so that other commands don't load the SDK.
+/// </summary>
 internal static class McpCommand
 {
     public static Command Create(CommandRunner runner)

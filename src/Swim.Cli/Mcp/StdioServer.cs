@@ -8,7 +8,9 @@ using Swim.Node.Mcp;
 
 namespace Swim.Cli.Mcp;
 
-/// <summary>Serves <see cref="ClusterTools"/> to one MCP client, until that closes the input.</summary>
+/// <summary>
+/// Serves <see cref="ClusterTools"/> to one MCP client over standard input and output, until the client closes the input.
+/// </summary>
 internal static class StdioServer
 {
     private const string Instructions = """
@@ -42,7 +44,7 @@ internal static class StdioServer
         where method.GetCustomAttribute<McpServerToolAttribute>() is { } tool && (tool.ReadOnly || maySubmit)
         select McpServerTool.Create(method, tools);
 
-    // The SDK would hide what went wrong, and the caller could not correct it.
+    // The SDK would replace the exception with a generic message, from which the caller couldn't correct its request.
     private static McpRequestHandler<CallToolRequestParams, CallToolResult> WithErrors(
         McpRequestHandler<CallToolRequestParams, CallToolResult> next) => async (request, cancel) =>
     {

@@ -4,12 +4,16 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>What the programs of attempts that gave no result wrote last.</summary>
+/// <summary>
+/// Prints the captured standard output and standard error of task attempts that produced no result, to help diagnose the failure.
+/// </summary>
 internal static class AttemptsText
 {
     private const int TasksShownMax = 5, LinesShownMax = 20;
 
-    /// <summary>Of each task that failed the last lines of its last attempt; of many tasks the first.</summary>
+    /// <summary>
+    /// Writes the last lines of the latest attempt of each failed task. If many tasks failed, only the first few are shown.
+    /// </summary>
     public static void WriteEnds(TextWriter writer, Workflow workflow)
     {
         var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed && task.Attempts.FirstOrDefault() is { } last && HasWritten(last)).ToList();
@@ -20,7 +24,7 @@ internal static class AttemptsText
             string.Create(CultureInfo.InvariantCulture, $"{failed.Count - TasksShownMax} more failed tasks have output: {command}"));
     }
 
-    /// <summary>All attempts of one task, the first to run first, with all that is kept of each.</summary>
+    /// <summary>Writes all retained output of all attempts of one task, oldest attempt first.</summary>
     public static void WriteAll(TextWriter writer, V1.Task task)
     {
         foreach (var attempt in task.Attempts.Where(HasWritten).Reverse())

@@ -4,7 +4,9 @@ using static System.FormattableString;
 
 namespace Swim.Cli.Output;
 
-/// <summary>Describes a run's position in its chain, in which each run has continued as the next.</summary>
+/// <summary>
+/// Describes a run's position in its chain. A chain is a series of runs of a workflow method, in which each run continued as the next.
+/// </summary>
 internal static class ChainText
 {
     /// <summary>Writes the earlier runs. Writes nothing unless the run continues another.</summary>

@@ -3,10 +3,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>The votes for a centre, for people.</summary>
+/// <summary>Formats the text output of <c>swim elect</c>: the members' votes for a central scheduler.</summary>
 internal static class ElectionText
 {
-    /// <summary>A line for each member with votes, then who did not vote, and what to do with the result.</summary>
+    /// <summary>Writes the candidates with their votes, the members that didn't vote, and how to apply the result.</summary>
     public static void Write(TextWriter writer, ElectResponse election)
     {
         var table = new TextTable("NAME", "NODE", "VOTES");

@@ -4,8 +4,9 @@ using Swim.Node.Observability;
 namespace Swim.Cli.Output;
 
 /// <summary>
-/// All that commands print passes here, so no text from elsewhere can steer a terminal, even where a command has not made it
-/// <see cref="Printable"/>. What is replaced becomes an escape of JSON: output for programs keeps its value.
+/// A writer that escapes control characters, so that untrusted text can't send escape sequences to the terminal. All command output passes
+/// through it, as a safety net for text that wasn't sanitized with <see cref="Printable"/>. It uses JSON escapes, so JSON output keeps its
+/// value.
 /// </summary>
 public sealed class GuardedWriter(TextWriter inner) : TextWriter
 {
@@ -17,7 +18,7 @@ public sealed class GuardedWriter(TextWriter inner) : TextWriter
 
     private TextWriter Inner => inner;
 
-    /// <summary>For those who draw, and have made their texts printable.</summary>
+    /// <summary>Returns the underlying writer, for code that draws with escape sequences and has already sanitized its text.</summary>
     public static TextWriter Unguarded(TextWriter writer) => (writer as GuardedWriter)?.Inner ?? writer;
 
     /// <inheritdoc/>
@@ -35,7 +36,7 @@ public sealed class GuardedWriter(TextWriter inner) : TextWriter
     /// <inheritdoc/>
     public override void WriteLine(string? value) => inner.WriteLine(ControlCharacters.Escape(value ?? ""));
 
-    // The base class would write a line in two parts, on another thread.
+    // The base class would write the text and the line break separately, on another thread.
     /// <inheritdoc/>
     public override Task WriteLineAsync(string? value) => inner.WriteLineAsync(ControlCharacters.Escape(value ?? ""));
 

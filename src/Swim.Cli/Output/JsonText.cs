@@ -6,8 +6,8 @@ using Swim.Client;
 namespace Swim.Cli.Output;
 
 /// <summary>
-/// What <c>-o json</c> prints: one line, the message of protos/swim/v1 in protobuf's JSON mapping with the field names of the .proto
-/// file, enum values by name, 64-bit integers as strings, and every field present.
+/// Formats the output of <c>-o json</c>. A message from protos/swim/v1 is written on one line in protobuf's JSON mapping: with the field
+/// names of the .proto file, enum values by name, 64-bit integers as strings, and every field present.
 /// </summary>
 public static class JsonText
 {
@@ -15,14 +15,16 @@ public static class JsonText
     private static readonly JsonFormatter Formatter =
         new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true).WithFormatDefaultValues(true));
 
-    /// <summary>One line without its end.</summary>
+    /// <summary>Returns the message as one line, without a line break.</summary>
     public static string Of(IMessage message) => Formatter.Format(message);
 
-    /// <summary>A failed call: <c>{"error":{"status","code","message","retryable","retry_after_ms"}}</c>.</summary>
+    /// <summary>Formats a failed API call as <c>{"error":{"status","code","message","retryable","retry_after_ms"}}</c>.</summary>
     public static string Of(SwimException failure) => Error(
         StateWord.Of(failure.Status), failure.Code, failure.Message, failure.Retryable, (long)failure.RetryAfter.TotalMilliseconds);
 
-    /// <summary>A short id that fits several workflows: as above, with <c>candidates</c>, the summaries of those it fits.</summary>
+    /// <summary>
+    /// Formats an ambiguous ID as an error with an additional <c>candidates</c> array, which has the summaries of the matching workflows.
+    /// </summary>
     public static string Of(AmbiguousIdException fault)
     {
         var error = JsonNode.Parse(Error("INVALID_ARGUMENT", AmbiguousIdException.Code, fault.Message, false, 0))!;
@@ -30,7 +32,7 @@ public static class JsonText
         return error.ToJsonString(Options);
     }
 
-    /// <summary>A failure that no server has seen.</summary>
+    /// <summary>Formats an error that occurred in the CLI itself, in the same shape as a failed API call.</summary>
     public static string Error(string status, string message) => Error(status, status, message, false, 0);
 
     private static string Error(string status, string code, string message, bool retryable, long retryAfterMs) => new JsonObject

@@ -2,12 +2,12 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>The keys of the members for people.</summary>
+/// <summary>Formats the text output of <c>swim keys</c>: the encryption keys that each member has.</summary>
 public static class KeysText
 {
     private const string NoKeys = "NO_KEYS";
 
-    /// <summary>A line for each member; where nobody has keys only that.</summary>
+    /// <summary>Writes one line for each member, or a single notice if the cluster has no keys.</summary>
     public static void Write(TextWriter writer, KeysResponse answer)
     {
         if (answer.Members.Any(static member => member.Code == NoKeys) && answer.Members.All(static member => member.Keys.Count == 0))

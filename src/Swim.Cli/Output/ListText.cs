@@ -4,10 +4,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>Lists of workflows for people.</summary>
+/// <summary>Formats lists of workflows as text tables.</summary>
 public static class ListText
 {
-    /// <summary>A line for each workflow, with short ids unless <paramref name="hasWholeIds"/>.</summary>
+    /// <summary>Writes one line for each workflow. IDs are abbreviated unless <paramref name="hasWholeIds"/> is true.</summary>
     public static void Write(TextWriter writer, IEnumerable<WorkflowSummary> workflows, bool hasWholeIds)
     {
         var table = new TextTable("ID", "STATE", "DONE", "CREATED", "TIME", "NAME");
@@ -22,7 +22,10 @@ public static class ListText
         table.WriteTo(writer);
     }
 
-    /// <summary>The same in the words of jobs: the activity in place of RUNNING, the due time, the key and the call.</summary>
+    /// <summary>
+    /// Writes the table for <c>--wide</c>, which shows the activity instead of RUNNING, and adds the due time, the job key and the
+    /// arguments.
+    /// </summary>
     internal static void WriteWide(TextWriter writer, IEnumerable<WorkflowSummary> workflows, bool hasWholeIds)
     {
         var table = new TextTable("ID", "STATE", "DONE", "CREATED", "TIME", "DUE", "KEY", "CALL");
@@ -42,10 +45,10 @@ public static class ListText
         table.WriteTo(writer);
     }
 
-    /// <summary>How much of the cluster is missing from an answer, as the beginning of a sentence.</summary>
+    /// <summary>Returns the start of a warning that says how many buckets are missing from a list.</summary>
     public static string Unreached(ListWorkflowsResponse list) => Unreached(list.BucketsUnreachable);
 
-    /// <summary>The same, for so many buckets.</summary>
+    /// <summary>Returns the start of a warning that this many buckets were unreachable.</summary>
     public static string Unreached(int buckets) =>
         string.Create(CultureInfo.InvariantCulture, $"incomplete: {buckets} of the ring's buckets could not be reached");
 

@@ -3,10 +3,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>All that is known of one member, for people.</summary>
+/// <summary>Formats the details of one member, for <c>swim members NODE</c>.</summary>
 public static class MemberText
 {
-    /// <summary>A line for each fact.</summary>
+    /// <summary>Writes one line for each property of the member.</summary>
     public static void Write(TextWriter writer, Member member)
     {
         var table = new TextTable("node", $"{Printable.Line(member.Name)} ({Printable.Line(member.NodeId)}){(member.Self ? ", the answering node" : "")}");

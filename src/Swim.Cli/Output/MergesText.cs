@@ -3,10 +3,13 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>Merge reports for people.</summary>
+/// <summary>
+/// Formats merge reports as text. A merge report lists the tasks that ran twice, such as on both sides of a network partition, which result
+/// was kept, and which attempts used a result that was replaced.
+/// </summary>
 public static class MergesText
 {
-    /// <summary>Writes each workflow's; <paramref name="nameOf"/> gives the name of a node id.</summary>
+    /// <summary>Writes the report of each workflow. <paramref name="nameOf"/> returns the name for a node ID.</summary>
     public static void Write(TextWriter writer, ListMergesResponse merges, Func<string, string> nameOf)
     {
         if (merges.Workflows.Count == 0) writer.WriteLine("Nothing ran twice.");
@@ -17,7 +20,9 @@ public static class MergesText
         }
     }
 
-    /// <summary>Writes one report: a line for each end of what ended twice, and for each attempt that was given what lost.</summary>
+    /// <summary>
+    /// Writes one report, with a line for each result of a task that ran twice, and for each attempt that used a replaced result.
+    /// </summary>
     public static void Write(TextWriter writer, MergeReport merges, Func<string, string> nameOf)
     {
         if (merges.SupersededBy.Length > 0) writer.WriteLine(Printable.Line($"superseded by {merges.SupersededBy}, which has the same idempotency key"));

@@ -6,7 +6,7 @@ using static System.FormattableString;
 
 namespace Swim.Cli.Output;
 
-/// <summary>The run of a workflow method for people: a line for each step, and then where it stands.</summary>
+/// <summary>Formats a run of a workflow method as text: one line for each step, followed by the run's current status.</summary>
 internal static class MethodText
 {
     private const int MessageShownMax = 200;
@@ -22,7 +22,7 @@ internal static class MethodText
         if (workflow.Tasks is [.., { State: TaskState.Failed, Error: { } error }]) WriteError(writer, "failed with", error.Code, error.Message);
     }
 
-    /// <summary>Writes one step with its whole values.</summary>
+    /// <summary>Writes one step with its values in full.</summary>
     public static void WriteStep(TextWriter writer, StepDetails step, string space)
     {
         WriteTable(writer, [step], space);
@@ -86,7 +86,7 @@ internal static class MethodText
         if (status.BlockedCode.Length > 0) WriteError(writer, "blocked by", status.BlockedCode, status.BlockedMessage);
     }
 
-    // Further lines are indented, so that a message cannot pass for lines of the command.
+    // Continuation lines are indented, so that a multiline message can't imitate the command's own output.
     private static void WriteError(TextWriter writer, string lead, string code, string message) =>
         writer.WriteLine(Printable.Lines($"{lead} {code}: {message}").TrimEnd().ReplaceLineEndings($"{writer.NewLine}  "));
 }

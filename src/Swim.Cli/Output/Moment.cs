@@ -2,10 +2,13 @@ using System.Globalization;
 
 namespace Swim.Cli.Output;
 
-/// <summary>Times for people, in UTC.</summary>
+/// <summary>Formats timestamps for text output, in UTC.</summary>
 public static class Moment
 {
-    /// <summary>To the second. A node may send any number; what is outside of time is shown as it came.</summary>
+    /// <summary>
+    /// Formats a timestamp with a precision of seconds. A value outside the range of dates is shown as a number, because a node can send
+    /// any value.
+    /// </summary>
     public static string Text(long unixMs)
     {
         try

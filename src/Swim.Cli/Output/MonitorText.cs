@@ -3,10 +3,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>What happens to members, for people: a line each.</summary>
+/// <summary>Formats the text output of <c>swim monitor</c>, with one line for each membership update.</summary>
 public static class MonitorText
 {
-    /// <summary>One news.</summary>
+    /// <summary>Writes one update, which is either a snapshot of all members or a single event.</summary>
     public static void Write(TextWriter writer, WatchMembersResponse news) => writer.WriteLine(Printable.Line(news.Snapshot is { } view ? Of(view) : Of(news.Event ?? new MemberEvent())));
 
     private static readonly (long Min, long Max) Times = (DateTimeOffset.MinValue.ToUnixTimeMilliseconds(), DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());

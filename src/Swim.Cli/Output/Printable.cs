@@ -5,12 +5,14 @@ using Swim.Node.Observability;
 namespace Swim.Cli.Output;
 
 /// <summary>
-/// Text from elsewhere, made safe to print: no control characters, which a terminal would obey, and none that turn the direction of
-/// writing, by which a text could pretend to be another (Boucher and Anderson, Trojan Source, 2021).
+/// Sanitizes untrusted text for a terminal. It replaces control characters, which the terminal would interpret, and bidirectional
+/// overrides, with which text could disguise itself (Boucher and Anderson, Trojan Source, 2021).
 /// </summary>
 public static class Printable
 {
-    /// <summary>As one line of at most <paramref name="lengthMax"/> characters, 2 or more.</summary>
+    /// <summary>
+    /// Returns the text as a single line, truncated to <paramref name="lengthMax"/> characters. The limit must be at least 2.
+    /// </summary>
     public static string Line(string text, int lengthMax = int.MaxValue)
     {
         var line = Shown(text, static rune => rune.Value is '\n' or '\r' or '\t' || IsLineEnd(rune) ? new Rune(' ') : rune);
@@ -19,7 +21,7 @@ public static class Printable
         return string.Concat(line.AsSpan(0, kept), "…");
     }
 
-    /// <summary>With its lines and tabs.</summary>
+    /// <summary>Returns the text with its line breaks and tabs preserved.</summary>
     public static string Lines(string text) => Shown(text.Replace("\r\n", "\n", StringComparison.Ordinal), static rune => IsLineEnd(rune) ? new Rune('\n') : rune);
 
     private static string Shown(string text, Func<Rune, Rune> replace)

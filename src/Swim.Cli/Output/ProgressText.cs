@@ -2,10 +2,13 @@ using System.Globalization;
 
 namespace Swim.Cli.Output;
 
-/// <summary>How far a task says that it is.</summary>
+/// <summary>Formats the progress that a task has reported.</summary>
 internal static class ProgressText
 {
-    /// <summary>Such as <c>40% line 4 of 10</c>; empty where it has said nothing.</summary>
+    /// <summary>
+    /// Returns text such as <c>40% line 4 of 10</c>, or an empty string if the task has reported nothing. A waiting task, which has neither
+    /// an executor nor a child, shows only its message.
+    /// </summary>
     public static string Of(V1.Task? task) => task is { Executor: "", ChildId: "", Progress: { Fraction: 0 } wait }
         ? Printable.Line(wait.Message)
         : task?.Progress is { } progress

@@ -1,12 +1,12 @@
 namespace Swim.Cli.Output;
 
-/// <summary>A line below a table about some of those in it.</summary>
+/// <summary>Writes a note below a table of members that applies to some of those members.</summary>
 internal static class Remark
 {
-    /// <summary>What is said of a member that flaps.</summary>
+    /// <summary>The note for a flapping member, which has repeatedly been declared dead.</summary>
     public const string Flaps = "flapping, no new tasks until 5 minutes after it was last dead";
 
-    /// <summary>Says <paramref name="what"/> of them; nothing where there is nobody.</summary>
+    /// <summary>Writes the names followed by <paramref name="what"/>, or nothing if there are no names.</summary>
     public static void Write(TextWriter writer, IEnumerable<string> names, string what)
     {
         var all = string.Join(", ", names.Select(static name => Printable.Line(name)));

@@ -3,10 +3,14 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>The ring for people.</summary>
+/// <summary>
+/// Formats the text output of <c>swim ring</c>. In this output, the centre is the member that acts as the central scheduler.
+/// </summary>
 public static class RingText
 {
-    /// <summary>A line for each member; for one workflow a line for each owner, the planner first.</summary>
+    /// <summary>
+    /// Writes one line for each member or, if the response is for one workflow, one line for each of its owners, starting with the planner.
+    /// </summary>
     public static void Write(TextWriter writer, GetRingResponse ring)
     {
         if (ring.Bucket >= 0) WriteOwners(writer, ring);

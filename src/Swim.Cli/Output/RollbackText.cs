@@ -3,7 +3,9 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>How far the rollback of a workflow is, and what a person has to do.</summary>
+/// <summary>
+/// Formats the progress of a workflow's rollback as text: the state of each compensation, and what to do if one has failed.
+/// </summary>
 internal static class RollbackText
 {
     private const int MessageShownMax = 200;

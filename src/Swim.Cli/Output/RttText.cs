@@ -3,10 +3,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>Round trips for people.</summary>
+/// <summary>Formats the round-trip times that <c>swim rtt</c> prints.</summary>
 public static class RttText
 {
-    /// <summary>A line for each pair.</summary>
+    /// <summary>Writes one line for each pair of members.</summary>
     public static void Write(TextWriter writer, GetRttResponse answer)
     {
         var table = new TextTable("FROM", "TO", "NODE", "STATE", "ZONE", "FORETOLD", "OFF BY", "MEASURED");
@@ -21,6 +21,6 @@ public static class RttText
         table.WriteTo(writer);
     }
 
-    /// <summary>In milliseconds; a dash for a negative one, which is unknown.</summary>
+    /// <summary>Formats a time in milliseconds. A negative value means unknown, and is shown as a dash.</summary>
     public static string Of(long microseconds) => microseconds < 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{microseconds / 1_000.0:0.00} ms");
 }

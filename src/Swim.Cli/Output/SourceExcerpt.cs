@@ -3,26 +3,26 @@ using Swim.Cli.Live;
 
 namespace Swim.Cli.Output;
 
-/// <summary>The line of a document that a problem is in, with a mark below its place.</summary>
+/// <summary>Renders the source line of a problem in a workflow document, with a caret under the problem's position.</summary>
 public static class SourceExcerpt
 {
     private const int ColumnsMin = 20;
 
     /// <summary>
-    /// Two lines no wider than <paramref name="columns"/>, at least 20; none where the document has no such line. Of a long line the part
-    /// around the place is shown.
+    /// Returns two lines that fit in <paramref name="columns"/> (at least 20), or no lines if the document has no such line. For a long
+    /// line, only the part around the position is shown.
     /// </summary>
-    /// <param name="document">The whole text.</param>
-    /// <param name="line">From 1.</param>
-    /// <param name="column">From 1, in UTF-16 code units; beyond the line's end means its end.</param>
-    /// <param name="columns">Of the terminal.</param>
+    /// <param name="document">The document's text.</param>
+    /// <param name="line">The one-based line number.</param>
+    /// <param name="column">The one-based column, in UTF-16 code units. A column past the end of the line means the end.</param>
+    /// <param name="columns">The terminal's width.</param>
     public static IReadOnlyList<string> Of(string document, int line, int column, int columns)
     {
         if (line < 1 || LineAt(document, line) is not { } text) return [];
         var number = line.ToString(CultureInfo.InvariantCulture);
         var room = Math.Max(ColumnsMin, columns) - number.Length - 5;
         var place = Math.Clamp(column - 1, 0, text.Length);
-        // Half of the room before the place, in characters, which are never narrower than columns are wide.
+        // The excerpt starts half of the available width before the position, counted in characters rather than columns.
         var start = Math.Max(0, place - room / 2);
         if (start > 0 && char.IsLowSurrogate(text[start])) start++;
         var shown = TextWidth.Cut(Printable.Line(text[start..]), room);

@@ -2,18 +2,18 @@ using System.Text;
 
 namespace Swim.Cli.Output;
 
-/// <summary>Rows of text in columns as wide as their widest cell.</summary>
+/// <summary>A plain-text table in which each column is as wide as its widest cell.</summary>
 public sealed class TextTable
 {
     private readonly List<string[]> _rows = [];
 
-    /// <summary>A table with a line of headings.</summary>
+    /// <summary>Creates a table with a header row.</summary>
     public TextTable(params string[] headings) => _rows.Add(headings);
 
-    /// <summary>Adds a row with as many cells as there are headings. What a terminal would obey rather than show is replaced.</summary>
+    /// <summary>Adds a row, which must have as many cells as the header. Control characters are replaced.</summary>
     public void Add(params string[] cells) => _rows.Add([.. cells.Select(cell => Printable.Line(cell))]);
 
-    /// <summary>Writes all rows, each line without spaces at its end.</summary>
+    /// <summary>Writes all rows, without trailing spaces.</summary>
     public void WriteTo(TextWriter writer)
     {
         var widths = Enumerable.Range(0, _rows[0].Length).Select(column => _rows.Max(row => row[column].Length)).ToArray();

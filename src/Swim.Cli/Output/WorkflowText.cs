@@ -6,18 +6,22 @@ using Swim.V1;
 
 namespace Swim.Cli.Output;
 
-/// <summary>A workflow for people: a line for each task, the outcome, the output.</summary>
+/// <summary>
+/// Formats a workflow as text for <c>swim get</c> and <c>swim run</c>: one line for each task, followed by the outcome and the output.
+/// </summary>
 public static class WorkflowText
 {
     private const int MessageShownMax = 200;
     private static readonly JsonSerializerOptions Indented =
         new() { WriteIndented = true, Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Writes it; <paramref name="nameOf"/> gives the name of an executor's node id.</summary>
+    /// <summary>Writes the workflow. <paramref name="nameOf"/> returns the name for a node ID.</summary>
     public static void Write(TextWriter writer, Workflow workflow, Func<string, string> nameOf) =>
         Write(writer, workflow, nameOf, isWide: false);
 
-    /// <summary>The same. A wide text also has the call, the key and the activity, and only the steps that somebody has written.</summary>
+    /// <summary>
+    /// Writes the workflow. Wide output adds the arguments, the job key and the activity, and hides the tasks that the client generated.
+    /// </summary>
     internal static void Write(TextWriter writer, Workflow workflow, Func<string, string> nameOf, bool isWide)
     {
         var arguments = isWide && workflow.InputSummary.Length > 0 ? $"({workflow.InputSummary})" : "";
@@ -36,7 +40,7 @@ public static class WorkflowText
         WriteOutcome(writer, workflow, tasks);
     }
 
-    /// <summary>Writes the output of one task; what there is to say of it where it has none.</summary>
+    /// <summary>Writes a task's output. If it has none, writes its state and what its attempts printed.</summary>
     public static void WriteTask(TextWriter writer, V1.Task task)
     {
         if (task.OutputJson.Length > 0) writer.WriteLine(Output(task.OutputJson));
@@ -58,7 +62,7 @@ public static class WorkflowText
             writer.WriteLine(Printable.Line($"header {name}={value}"));
     }
 
-    /// <summary>Writes what programs of failed tasks said, how it stands as a whole, and its output.</summary>
+    /// <summary>Writes what the failed tasks printed, the workflow's overall state, and its output.</summary>
     public static void WriteOutcome(TextWriter writer, Workflow workflow) => WriteOutcome(writer, workflow, workflow.Tasks);
 
     private static void WriteTasks(TextWriter writer, IReadOnlyList<V1.Task> tasks, Func<string, string> nameOf)
@@ -109,7 +113,7 @@ public static class WorkflowText
         .OrderBy(group => group.Key)
         .Select(group => string.Create(CultureInfo.InvariantCulture, $"{group.Count()} {StateWord.Of(group.Key)}")));
 
-    // A text is shown as it is, since that is what its author wrote it for; every other value as JSON.
+    // A string is shown without quotes or escapes, as its author intended. Any other value is shown as indented JSON.
     private static string Output(string json)
     {
         try
@@ -121,7 +125,7 @@ public static class WorkflowText
         }
         catch (JsonException)
         {
-            return Printable.Lines(json); // Not this command's to judge; what the node sent is shown.
+            return Printable.Lines(json); // Invalid JSON is shown as the node sent it.
         }
     }
 

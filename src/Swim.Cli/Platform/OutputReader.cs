@@ -2,17 +2,23 @@ using System.Runtime.InteropServices;
 
 namespace Swim.Cli.Platform;
 
-/// <summary>Whoever reads what this program writes into a pipe, as <c>grep -m1</c> and <c>head</c> do until they have had enough.</summary>
+/// <summary>
+/// Detects that the process at the other end of standard output has closed the pipe, as <c>head</c> and <c>grep -m1</c> do. The .NET
+/// console stream ignores that, so a streaming command would otherwise run forever.
+/// </summary>
 internal static partial class OutputReader
 {
     private const int StandardOutput = 1;
     private const short POLLOUT = 4, POLLERR = 8, POLLHUP = 0x10;
     private const int STD_OUTPUT_HANDLE = -11, FilePipeLocalInformation = 24, FILE_PIPE_CLOSING_STATE = 4;
 
-    // Only Linux can be waited for.
+    // Linux supports a blocking wait. The other systems are polled.
     private static readonly TimeSpan AskPeriod = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Cancelled once there is nobody any more who could read standard output; never where that is a file.</summary>
+    /// <summary>
+    /// Returns a token that is cancelled when the reader of standard output has closed the pipe. If the output is a file, the token is
+    /// never cancelled.
+    /// </summary>
     public static CancellationToken Gone()
     {
         var gone = new CancellationTokenSource();
@@ -27,21 +33,21 @@ internal static partial class OutputReader
 
     private static bool IsGone() => OperatingSystem.IsWindows() ? IsGoneOnWindows() : OperatingSystem.IsMacOS() ? IsGoneOnMac() : WaitOnLinux();
 
-    // No event is asked for: an error and the end of the other side are told anyway. A signal interrupts the call.
+    // No event is requested, because poll always reports errors and hang-ups. If a signal interrupts the call, the caller tries again.
     private static bool WaitOnLinux()
     {
         var output = new PollRequest { File = StandardOutput };
         return Poll(ref output, 1, Timeout.Infinite) > 0;
     }
 
-    // Here the end of the other side is told only beside an event that was asked for.
+    // macOS reports a hang-up only if some event was requested.
     private static bool IsGoneOnMac()
     {
         var output = new PollRequest { File = StandardOutput, Events = POLLOUT };
         return Poll(ref output, 1, 0) > 0 && (output.Happened & (POLLERR | POLLHUP)) != 0;
     }
 
-    // The question fails for what is no pipe.
+    // The query fails if the output isn't a pipe.
     private static bool IsGoneOnWindows() =>
         QueryFile(GetStdHandle(STD_OUTPUT_HANDLE), out _, out var pipe, Marshal.SizeOf<PipeFacts>(), FilePipeLocalInformation) == 0
         && pipe.State == FILE_PIPE_CLOSING_STATE;

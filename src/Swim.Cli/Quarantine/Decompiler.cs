@@ -11,7 +11,11 @@ using StoredVariables = Swim.Core.Workflows.Control.Variables;
 
 namespace Swim.Cli.Quarantine;
 
-/// <summary>Turns a stored definition back into a document. Nodes store only the compiled form, which they don't accept as input.</summary>
+/// <summary>
+/// Turns a stored workflow definition back into a document, so that quarantined work can be submitted again. Nodes store only the compiled
+/// (canonical) form, which they don't accept as input. The <c>Scope</c> flags track which <c>$</c> variables are valid at each position,
+/// because that determines which dollar signs must be escaped.
+/// </summary>
 internal static partial class Decompiler
 {
     private static readonly string[] TemplateFields = ["concurrency", "rate", "fairness", "placement", "circuit_breaker"];

@@ -5,7 +5,10 @@ using Swim.Node.Disk;
 
 namespace Swim.Cli.Quarantine;
 
-/// <summary>Writes each workflow or schedule to a folder of its own. The folders sort in the order in which they are added.</summary>
+/// <summary>
+/// Exports quarantined workflows and schedules for <c>swim log quarantined --export</c>. Each gets its own folder with its document, its
+/// input and a script that submits it again. The folders sort in the order in which they are added.
+/// </summary>
 /// <param name="directory">A directory that is empty or doesn't exist yet.</param>
 internal sealed class QuarantineExport(string directory)
 {

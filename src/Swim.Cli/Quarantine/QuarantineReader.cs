@@ -9,7 +9,7 @@ namespace Swim.Cli.Quarantine;
 /// <summary>A quarantined workflow or schedule. The state is the last one that this node knew.</summary>
 internal sealed record QuarantinedItem(WorkflowId Id, long SubmittedMs, string Reason, string Namespace, string Key)
 {
-    /// <summary>The state of data that lacks a readable submission or its top-level workflow.</summary>
+    /// <summary>The state of an item for which the submission or the top-level workflow is missing or unreadable.</summary>
     public const string Incomplete = "INCOMPLETE";
 
     public string Name { get; init; } = "";
@@ -22,7 +22,10 @@ internal sealed record QuarantinedItem(WorkflowId Id, long SubmittedMs, string R
     public string? Script { get; init; }
 }
 
-/// <summary>Finds the quarantined work in a data directory, without changing the directory.</summary>
+/// <summary>
+/// Finds the quarantined work in a data directory, without changing the directory. Work is quarantined if the other owners rejected it, or
+/// if this node was removed from its cluster while it stored the work.
+/// </summary>
 /// <param name="onFound">Receives the items of each log in the order of their submission.</param>
 internal sealed class QuarantineReader(Action<QuarantinedItem, WorkflowCells> onFound)
 {
@@ -64,7 +67,7 @@ internal sealed class QuarantineReader(Action<QuarantinedItem, WorkflowCells> on
         }
     }
 
-    // A top-level workflow stands for its children.
+    // Child workflows are listed only if their top-level workflow is missing.
     private static bool IsListed(WorkflowCells cells) => ScheduleClock.Has(cells.Id)
         ? StoredSchedule.Of(cells) is not null
         : cells.Lineage is null || cells.Home!.Find(cells.RootId) is null;

@@ -5,7 +5,9 @@ using Swim.Cli.Output;
 
 namespace Swim.Cli.Quarantine;
 
-/// <summary><c>swim log quarantined</c>: lists the work that a stopped node has quarantined, and exports it for resubmission.</summary>
+/// <summary>
+/// Implements <c>swim log quarantined</c>, which lists the work that a stopped node has quarantined, and exports it for resubmission.
+/// </summary>
 internal sealed class QuarantinedCommand(CommandRunner runner, Terminal terminal)
 {
     private readonly Option<string> _export = new("--export")

@@ -6,7 +6,10 @@ using static Swim.Cli.Output.ShellOption;
 
 namespace Swim.Cli.Quarantine;
 
-/// <summary>Writes the shell script that submits exported work again. The script passes its own arguments on to <c>swim</c>.</summary>
+/// <summary>
+/// Generates the shell script that submits an exported workflow or schedule again, for <c>swim log quarantined --export</c>. The script
+/// passes its own arguments on to <c>swim</c>.
+/// </summary>
 internal static class ResubmitScript
 {
     public const string DocumentFile = "document.json";
@@ -14,10 +17,14 @@ internal static class ResubmitScript
 
     private const string Header = "#!/bin/sh\nset -e\ncd -- \"$(dirname -- \"$0\")\"\n";
 
-    /// <summary>The script first looks for the original, because a key alone doesn't always prevent a duplicate.</summary>
+    /// <summary>
+    /// Returns the script for a workflow. The script first checks whether the cluster still has the original, because a key alone doesn't
+    /// always prevent a duplicate.
+    /// </summary>
     /// <remarks>
-    /// A later run of a chain has the chain's state in its input, so it is submitted as the first run of a new chain. That would fork a
-    /// chain that the cluster still has, so the script also looks for the first run, which is kept for as long as the newest.
+    /// A later run of a chain (a workflow method that continues as new runs) has the chain's state in its input, so it is submitted as the
+    /// first run of a new chain. That would fork a chain that the cluster still has, so the script also checks for the first run, which is
+    /// kept for as long as the newest run.
     /// </remarks>
     public static string OfWorkflow(WorkflowId id, DefinitionValue submission)
     {
@@ -34,7 +41,7 @@ internal static class ResubmitScript
             + $"swim submit {DocumentFile} {string.Join(' ', options)} \"$@\"\n";
     }
 
-    /// <summary>The script fails instead of replacing a schedule that has the same name.</summary>
+    /// <summary>Returns the script for a schedule. The script fails instead of replacing a schedule that has the same name.</summary>
     public static string OfSchedule(string @namespace, StoredSchedule schedule, bool isPaused)
     {
         var scope = Option("namespace", @namespace);

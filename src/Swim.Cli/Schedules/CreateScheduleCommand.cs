@@ -5,7 +5,10 @@ using Swim.V1;
 
 namespace Swim.Cli.Schedules;
 
-/// <summary><c>swim schedule create</c>: shows the next ticks, then saves.</summary>
+/// <summary>
+/// Implements <c>swim schedule create</c>. It first validates the schedule with a dry run and shows its next occurrences, and then saves
+/// it.
+/// </summary>
 internal sealed class CreateScheduleCommand(Command command)
 {
     private readonly ScheduleName _name = new(command);
@@ -38,7 +41,7 @@ internal sealed class CreateScheduleCommand(Command command)
         return create;
     }
 
-    /// <summary>Adds an option that is empty unless it is given.</summary>
+    /// <summary>Adds a string option with an empty default value to the command.</summary>
     public static Option<string> Text(Command command, string name, string value, string description)
     {
         var option = new Option<string>(name) { Description = description, HelpName = value, DefaultValueFactory = static _ => "" };
@@ -62,7 +65,7 @@ internal sealed class CreateScheduleCommand(Command command)
         return ExitCode.Ok;
     }
 
-    // The node rejects an unknown dialect, and lists those that it knows.
+    // An unknown dialect is passed on, because the node's error message lists the dialects that it supports.
     private string CronOf(ParseResult parsed)
     {
         var (name, cron) = (parsed.GetValue(_dialect)!, parsed.GetValue(_cron)!);

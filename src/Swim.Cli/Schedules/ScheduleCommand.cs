@@ -9,7 +9,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Schedules;
 
-/// <summary><c>swim schedule</c>: workflows that are submitted at set times.</summary>
+/// <summary>Implements <c>swim schedule</c>, which manages schedules (recurring jobs).</summary>
 internal sealed class ScheduleCommand(CommandRunner runner)
 {
     private delegate Task<T> Call<T>(SwimClient client, ScheduleRequest named, ParseResult parsed, CancellationToken cancel);
@@ -98,7 +98,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
     private static string OutcomeOf(Schedule gone) =>
         gone.Warnings.Contains(SchedulesService.NothingDeleted) ? "does not exist" : "is deleted";
 
-    // Deleting twice is no error, so the schedule may be gone already.
+    // The schedule is read first, to warn if an application declares it and would create it again. The read may fail, because deleting a
+    // schedule that doesn't exist is not an error.
     private static async Task<Schedule> DeleteAsync(SwimClient client, ScheduleRequest one, CancellationToken cancel)
     {
         var reading = client.GetScheduleAsync(one, cancel);
@@ -121,6 +122,9 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         return all;
     }
 
+    /// <summary>
+    /// Adds the schedule's name argument to a subcommand, and sets an action that makes one API call and prints the response.
+    /// </summary>
     private Command Of<T>(Command command, Call<T> call, Action<TextWriter, T> write)
         where T : IMessage
     {

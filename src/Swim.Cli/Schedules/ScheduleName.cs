@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Schedules;
 
-/// <summary>The argument that names a schedule, with its namespace.</summary>
+/// <summary>The <c>NAME</c> argument and the <c>--namespace</c> option that identify a schedule.</summary>
 internal sealed class ScheduleName
 {
     private readonly Argument<string> _name = new("NAME") { Description = "The name of the schedule." };

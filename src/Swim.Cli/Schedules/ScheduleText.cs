@@ -4,7 +4,7 @@ using Swim.V1;
 
 namespace Swim.Cli.Schedules;
 
-/// <summary>Schedules for people.</summary>
+/// <summary>Formats schedules as text.</summary>
 internal static class ScheduleText
 {
     public static void Write(TextWriter writer, Schedule schedule)
@@ -55,7 +55,7 @@ internal static class ScheduleText
         foreach (var tick in one.NextTicks) yield return $"next {tick}{WeekdayOf(tick)}";
     }
 
-    // That of the schedule's zone, whose offset the tick has.
+    // The weekday is that of the schedule's time zone, because the occurrence has that zone's offset.
     private static string WeekdayOf(string tick) =>
         DateTimeOffset.TryParse(tick, CultureInfo.InvariantCulture, out var time) ? $" {time.DayOfWeek}" : "";
 

@@ -4,7 +4,7 @@ using Swim.Cli.Graphs;
 
 namespace Swim.Cli.Schema;
 
-/// <summary><c>swim schema</c>: the JSON Schema of workflow documents, for editors.</summary>
+/// <summary>Implements <c>swim schema</c>, which prints the JSON Schema of workflow documents for use in editors.</summary>
 internal static class SchemaCommand
 {
     private const int OneLineMax = 100;
@@ -20,7 +20,7 @@ internal static class SchemaCommand
         return command;
     }
 
-    // What is short stays in one line.
+    // Indents JSON, but keeps short objects and arrays on one line.
     private static string Indented(JsonNode? value, string newLine)
     {
         var (line, inner) = (Plan.TextOf(value), newLine + "  ");

@@ -4,12 +4,15 @@ using static Swim.Cli.Schema.Shapes;
 
 namespace Swim.Cli.Schema;
 
-/// <summary>The fields that say how the attempts of a tool run.</summary>
+/// <summary>
+/// The part of the workflow JSON Schema that describes how a task's attempts run: retries, timeouts, limits, priority and placement. Each
+/// field is a tuple of its name, schema and description.
+/// </summary>
 internal static class SettingsSchema
 {
     private const int KeyLengthMax = 256, LimitsMax = 8, CapabilitiesMax = 32;
 
-    /// <summary>What a workflow can set for all its tasks.</summary>
+    /// <summary>The settings that a workflow can specify for all its tasks.</summary>
     public static (string, JsonObject, string)[] Shared =>
     [
         ("priority", Words<Priority>(), "Who gets a slot first. Default: normal."),

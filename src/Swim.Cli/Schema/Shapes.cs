@@ -4,17 +4,18 @@ using Swim.Core.Primitives;
 namespace Swim.Cli.Schema;
 
 /// <summary>
-/// Parts of a JSON Schema (draft 7) that read as the reader of workflows does: null counts as missing, names may be in camelCase, and
-/// words in any letter case. Other spellings are patterns, so that editors accept them and do not offer them.
+/// Building blocks for the JSON Schema (draft 7) of workflow documents. They are as lenient as the workflow reader: null counts as missing,
+/// field names may be in camelCase, and keywords may use any letter case. The alternative spellings are expressed as patterns, so that
+/// editors accept them without suggesting them.
 /// </summary>
 internal static class Shapes
 {
     public const string OneLine = @"^[^\u0000-\u001f\u007f-\u009f]*$";
 
-    /// <summary>A whole string that may stand for a value of another type.</summary>
+    /// <summary>A string that starts with <c>$</c>, which can resolve to a value of any type at run time.</summary>
     public static JsonObject Reference => Text(@"^\$");
 
-    /// <summary>True or false, also in quotes.</summary>
+    /// <summary>A Boolean, or the string "true" or "false".</summary>
     public static JsonObject Truth => Of("boolean").Or(Text($@"^\s*({AnyCase("true")}|{AnyCase("false")})\s*$"));
 
     public static JsonObject Of(params string[] types) => new() { ["type"] = Array(types) };
@@ -23,23 +24,26 @@ internal static class Shapes
 
     public static JsonObject Text(string pattern) => Of("string").With("pattern", pattern);
 
+    /// <summary>An integer in the given range, or a string of digits.</summary>
     public static JsonObject Whole(long min, long max) =>
         Of("integer").With("minimum", min).With("maximum", max).Or(Text(@"^\s*[0-9]+\s*$"));
 
     public static JsonObject List(JsonObject items) => Of("array").With("items", items);
 
+    /// <summary>Exactly one of the given strings, or null.</summary>
     public static JsonObject Exactly(params string[] words) => new() { ["enum"] = Array([.. words, null]) };
 
     public static JsonObject Words<T>()
         where T : struct, Enum => Words([.. Enum.GetValues<T>().Select(EnumName.Lower)]);
 
+    /// <summary>One of the given strings, in any letter case.</summary>
     public static JsonObject Words(params string[] words) => Of("string").With("anyOf", new JsonArray(
         new JsonObject { ["enum"] = Array(words) }, new JsonObject { ["pattern"] = $"^({string.Join('|', words.Select(AnyCase))})$" }));
 
     public static string AnyCase(string word) =>
         string.Concat(word.Select(static letter => letter == '_' ? "[-_ ]?" : $"[{letter}{char.ToUpperInvariant(letter)}]"));
 
-    /// <summary>An object with these fields and no others.</summary>
+    /// <summary>An object that allows only these fields.</summary>
     public static JsonObject Fields(params (string Name, JsonObject Shape, string Description)[] fields)
     {
         var (named, others) = (new JsonObject(), new JsonObject());
@@ -55,13 +59,13 @@ internal static class Shapes
         return others.Count == 0 ? whole : whole.With("patternProperties", others);
     }
 
-    /// <summary>An object has none of these fields.</summary>
+    /// <summary>Requires an object to have none of these fields, other than with a null value.</summary>
     public static JsonObject Lacks(params string[] names) => new()
     {
         ["patternProperties"] = new JsonObject { [$"^({string.Join('|', names.Union(names.Select(Camel)))})$"] = Of("null") },
     };
 
-    /// <summary>An object has one or more of these fields. Values of other types pass.</summary>
+    /// <summary>Requires an object to have at least one of these fields. Values that aren't objects pass.</summary>
     public static JsonObject Has(params string[] names) =>
         AnyOf([.. names.Union(names.Select(Camel)).Select(static name => Has(name, Not(Of("null"))))]);
 
@@ -78,6 +82,7 @@ internal static class Shapes
 
     public static JsonObject If(JsonObject condition, JsonObject then) => new() { ["if"] = condition, ["then"] = then };
 
+    /// <summary>Adds constraints that must all hold.</summary>
     public static JsonObject Rules(this JsonObject shape, params JsonObject[] rules) => shape.With("allOf", new JsonArray(rules));
 
     public static JsonObject Length(this JsonObject shape, int max) => shape.With("minLength", 1).With("maxLength", max);
@@ -89,8 +94,8 @@ internal static class Shapes
     }
 
     /// <summary>
-    /// Joins shapes of different types. Each keyword holds only for its own type; editors explain this better than anyOf.
-    /// If both have a pattern, a string may match either.
+    /// Merges a schema for other types into this schema. That works because each JSON Schema keyword applies only to its own type, and
+    /// editors give better messages for it than for <c>anyOf</c>. If both schemas have a pattern, a string may match either.
     /// </summary>
     public static JsonObject Or(this JsonObject shape, JsonObject other)
     {

@@ -6,13 +6,13 @@ using static Swim.Cli.Schema.Shapes;
 
 namespace Swim.Cli.Schema;
 
-/// <summary>The fields of a task, and which go together.</summary>
+/// <summary>The part of the workflow JSON Schema that describes a task: its fields, and which combinations of them are valid.</summary>
 internal static class TaskSchema
 {
     private static readonly string[] Actions = ["tool", "tasks", "run", "wait_for"];
     private static readonly string[] Loops = ["foreach", "matrix", "replicas"];
 
-    /// <summary>What a stage has too.</summary>
+    /// <summary>The fields that tasks and stages share, which determine when they start.</summary>
     public static (string, JsonObject, string)[] Start =>
     [
         ("id", Id, "Its unique name: letters, digits, '_', '-' and '.'."),

@@ -5,10 +5,15 @@ using static Swim.Cli.Schema.Shapes;
 
 namespace Swim.Cli.Schema;
 
-/// <summary>The names of tools, and the arguments of those in <see cref="ToolCatalog"/>.</summary>
+/// <summary>
+/// The part of the workflow JSON Schema that describes tool names, and the arguments of the built-in tools in <see cref="ToolCatalog"/>.
+/// </summary>
 internal static class ToolSchema
 {
-    /// <summary>A name of a pool, a handler or a capability. Not all validators know which characters beyond ASCII are letters.</summary>
+    /// <summary>
+    /// The pattern for the name of a pool, handler or capability. It allows any non-ASCII character, because not all validators support
+    /// Unicode letter classes.
+    /// </summary>
     public const string Word = @"[A-Za-z0-9_.\u00aa-\uffff-]{1,64}";
 
     private static readonly Dictionary<string, string> Descriptions = new(StringComparer.Ordinal)
@@ -34,7 +39,7 @@ internal static class ToolSchema
         Exactly([.. ToolCatalog.Names]),
         Text($@"^({Word}:{Word}|mcp/{Word}:[^\s:]+)$").With("not", Text($"^({string.Join('|', OwnPools.Select(AnyCase))}):")));
 
-    /// <summary>For each tool, a rule about its tasks.</summary>
+    /// <summary>One conditional rule for each built-in tool, which validates the arguments of the tasks that call it.</summary>
     public static IEnumerable<JsonObject> Arguments =>
         ToolCatalog.Names.Select(static tool => If(Is(tool), Has("arguments", ShapeOf(ToolCatalog.Find(tool)!.Parameters))));
 

@@ -5,10 +5,13 @@ using static Swim.Cli.Schema.Shapes;
 
 namespace Swim.Cli.Schema;
 
-/// <summary>The JSON Schema of workflow documents. docs/workflow.schema.json is a copy; tests hold both to the reader.</summary>
+/// <summary>
+/// Builds the JSON Schema of workflow documents. docs/workflow.schema.json is a copy of the result, and tests check both against the
+/// workflow reader.
+/// </summary>
 internal static class WorkflowSchema
 {
-    /// <summary>A length of time. Its units and its range are left to the reader.</summary>
+    /// <summary>The pattern for a duration. Its units and range are validated only by the workflow reader.</summary>
     public const string TimePattern = @"^\s*([0-9][0-9.]*\s*[A-Za-z:]|[Pp][Tt]?[0-9])";
 
     public static JsonObject Time => Text(TimePattern);

@@ -10,7 +10,11 @@ using Swim.Node.Trust;
 
 namespace Swim.Cli.Security;
 
-/// <summary><c>swim ca</c>: the roots for clients that know no pins. From the keys, else from a node that the token vouches for.</summary>
+/// <summary>
+/// Implements <c>swim ca</c>, which prints the cluster's root certificates for clients that can't use the certificate pin in a token. The
+/// certificates are derived from the local cluster keys if there are any, and are otherwise fetched from a node that the token's pin
+/// authenticates.
+/// </summary>
 internal static class CaCommand
 {
     public static Command Create(CommandRunner runner, Terminal terminal)

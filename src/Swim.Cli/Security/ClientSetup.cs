@@ -6,14 +6,18 @@ using Swim.Client.Security;
 
 namespace Swim.Cli.Security;
 
-/// <summary>Decides which nodes a command asks, and with which token: that of a variable, of the context, or from the keys here.</summary>
+/// <summary>
+/// Builds the client options for a command: which nodes to connect to, and which token to use. The token comes from an environment variable
+/// or from the current context, or else is signed with the cluster keys on this machine. An explicit <c>--context</c> takes precedence over
+/// the variable.
+/// </summary>
 internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connection, Terminal terminal)
 {
     private readonly LocalKeys _keys = new(parsed, terminal.Environment);
     private readonly HashSet<ServerAddress> _warned = [];
 
-    /// <param name="servers">Unless null, instead of those that the command line means.</param>
-    /// <param name="cancel">Ends the look at the servers.</param>
+    /// <param name="servers">The servers to use, or null for the servers that the command line selects.</param>
+    /// <param name="cancel">Cancels probing the servers for TLS.</param>
     public async Task<SwimClientOptions> OptionsAsync(IReadOnlyList<ServerAddress>? servers, CancellationToken cancel)
     {
         var options = new SwimClientOptions { Servers = servers ?? connection.Servers(parsed), Token = "" };
@@ -21,12 +25,13 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         var (saved, variable) = (Saved(), Credential.Of(terminal.Environment));
         if (variable is not null && (saved is null || !connection.NamesContext(parsed))) return With(options, variable);
         if (saved is null) return ByKeys(options);
-        // Who is logged in to one cluster can still use 'swim dev'.
+        // The saved token is dropped for local servers without TLS, so that a user who is logged in to one cluster can still use 'swim
+        // dev'.
         var isOpen = isElsewhere && options.Servers.All(IsLoopback) && await AreOpenAsync(options.Servers, cancel).ConfigureAwait(false);
         return isOpen ? options : With(options, saved);
     }
 
-    // Where the addresses come from the contexts, a damaged file has been reported already.
+    // A damaged context file is ignored here. If the addresses come from that file, the error has already been reported.
     private Credential? Saved() => connection.ContextNames().Any() && connection.ContextName(parsed) is { } name
         && connection.Contexts().TokenOf(name) is { } token ? new Credential($"The token of the context '{name}'", () => token) : null;
 
@@ -37,7 +42,7 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         return options with { Servers = options.ServersInUse };
     }
 
-    // Nodes without TLS may have a keys file too, for their UDP packets.
+    // Clear text stays allowed, because nodes without TLS may also have a keys file, to encrypt their UDP packets.
     private SwimClientOptions ByKeys(SwimClientOptions options)
     {
         if (!_keys.CanBeRead) return options;
@@ -57,7 +62,7 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
     private static bool IsLoopback(ServerAddress server) =>
         server.Host == "localhost" || (IPAddress.TryParse(server.Host, out var address) && IPAddress.IsLoopback(address));
 
-    // By the first that answers.
+    // The first server that responds determines the result.
     private static async Task<bool> AreOpenAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancel)
     {
         await foreach (var look in Task.WhenEach(servers.Select(server => HasTlsAsync(server, cancel))).ConfigureAwait(false))

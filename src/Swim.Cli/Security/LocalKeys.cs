@@ -8,7 +8,10 @@ using Swim.Node.Trust;
 
 namespace Swim.Cli.Security;
 
-/// <summary>The cluster's keys on this machine. Whoever can read them is admin, and makes tokens without asking any node.</summary>
+/// <summary>
+/// Finds and reads the cluster's keys on this machine: in the specified keys file, in a node's data directory, or in <c>SWIM_KEYS</c>.
+/// Anyone who can read the keys is an administrator, and can sign tokens without contacting a node.
+/// </summary>
 internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> environment)
 {
     private const string FileOption = "--keys-file", DataOption = "--data", KeysVariable = "SWIM_KEYS";
@@ -17,7 +20,7 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
     public SecurityFiles Files =>
         new(Given(DataOption) ?? SettingText.Variable(environment, "SWIM_DATA") ?? new NodeOptions().DataDirectory);
 
-    /// <summary>The file that is named, else that of the data directory if it has one.</summary>
+    /// <summary>The path of the specified keys file, or else of the data directory's keys file, or null if there is neither.</summary>
     public string? Path => Named ?? (File.Exists(Files.Keys) ? Files.Keys : null);
 
     public bool CanBeRead =>
@@ -31,7 +34,7 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
             $"There are no keys at {Files.Keys}. Run this beside a node with TLS, as its user, or give {DataOption} or {FileOption}."),
     });
 
-    /// <summary>As the node of the data directory last knew it.</summary>
+    /// <summary>The cluster's name and addresses as the local node last saved them, or null if there is no such file.</summary>
     public Contact? Contact => Reported(() => Contact.Read(Files.Contact));
 
     private string? Listed => SettingText.Variable(environment, KeysVariable);
@@ -44,7 +47,10 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
         command.Add(new Option<string?>(FileOption) { HelpName = "FILE", Description = "Cluster keys file. [$SWIM_KEYS_FILE]" });
     }
 
-    /// <summary>Signs a token for each call, with the key of that moment: a command may run for longer than either lasts.</summary>
+    /// <summary>
+    /// Returns a function that signs a new token for each call with the current primary key, because a command may outlast both a token and
+    /// a key.
+    /// </summary>
     public Func<string> AdminTokens()
     {
         var signer = new Authority(Ring.Primary);

@@ -7,7 +7,9 @@ using Swim.Client.Security;
 
 namespace Swim.Cli.Security;
 
-/// <summary><c>swim login</c>: tries a token, and keeps it as the context in use.</summary>
+/// <summary>
+/// Implements <c>swim login</c>, which verifies a token against the cluster, saves it in a context, and makes that context current.
+/// </summary>
 internal sealed class LoginCommand(CommandRunner runner, ConnectionOptions connection, Terminal terminal)
 {
     private readonly Argument<string> _token = new("TOKEN") { Description = "A token from 'swim token user', or - for standard input." };

@@ -11,7 +11,10 @@ using Swim.Node.Trust;
 
 namespace Swim.Cli.Security;
 
-/// <summary><c>swim token</c>: only the token goes to standard output, so that a script can take it.</summary>
+/// <summary>
+/// Implements <c>swim token</c>, which creates and revokes tokens. Only the token is written to standard output, so that a script can
+/// capture it.
+/// </summary>
 internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions connection, Terminal terminal)
 {
     private static readonly TimeSpan LifeMax = TimeSpan.FromDays(366);
@@ -55,6 +58,7 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
         return command;
     }
 
+    /// <summary>Adds the options and the action for a subcommand that signs a new token with the local cluster keys.</summary>
     private Command Making(Command command, string prefix, string usualLife, Func<ParseResult, ClusterToken, ClusterToken> complete)
     {
         var life =

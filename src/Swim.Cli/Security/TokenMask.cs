@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Swim.Cli.Security;
 
-/// <summary>Errors repeat what was typed, and end up in logs. A token that stood in the wrong place must not.</summary>
+/// <summary>
+/// Hides tokens in error messages. Errors often repeat the user's input and end up in logs, so a token that was passed in the wrong place
+/// could otherwise leak.
+/// </summary>
 internal static partial class TokenMask
 {
     public static string Apply(string message) => Token().Replace(message, "$1...");

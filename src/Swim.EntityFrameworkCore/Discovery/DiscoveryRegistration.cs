@@ -33,7 +33,7 @@ public static class DiscoveryRegistration
         ArgumentNullException.ThrowIfNull(model);
         var rows = model.Entity<SwimMembersRow>().ToTable(table, schema);
         rows.Property(static row => row.Id).ValueGeneratedNever();
-        // The lengths are given because a convention of the application may limit all texts.
+        // The lengths are explicit, because an application's convention may limit the length of all strings.
         rows.Property(static row => row.Scope).HasMaxLength(1_000);
         rows.Property(static row => row.Members).HasMaxLength(1 << 20);
         return model;

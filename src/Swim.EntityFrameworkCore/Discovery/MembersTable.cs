@@ -7,7 +7,10 @@ using Swim.EntityFrameworkCore.Relaying;
 
 namespace Swim.EntityFrameworkCore.Discovery;
 
-/// <summary>The statements of discovery. Each concerns one row, so they need no transaction and no SQL of a provider.</summary>
+/// <summary>
+/// Stores the member list for database discovery, with optimistic concurrency. Each statement affects a single row, so it needs neither a
+/// transaction nor provider-specific SQL.
+/// </summary>
 internal sealed class MembersTable(IServiceProvider services, Type context, string name) : IMemberStore
 {
     private readonly OutboxSetup _setup = new(context, new OutboxOptions());
@@ -41,7 +44,7 @@ internal sealed class MembersTable(IServiceProvider services, Type context, stri
         }
         catch (DbUpdateException)
         {
-            // Each provider has its own error for a key that is taken.
+            // Each provider reports a duplicate key differently, so check whether another node inserted the row.
             if (await RowOf(db, scope).AnyAsync(cancel).ConfigureAwait(false)) return false;
             throw;
         }
@@ -53,11 +56,11 @@ internal sealed class MembersTable(IServiceProvider services, Type context, stri
         var changed = await RowOf(db, scope).Where(row => row.Version == read)
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, next).SetProperty(row => row.Members, text), cancel)
             .ConfigureAwait(false);
-        // SQL Server reports -1 under NOCOUNT, and adds the rows that triggers change.
+        // SQL Server reports -1 under NOCOUNT, and includes the rows that triggers change. In those cases, the row is read back.
         return changed is 0 or 1 ? changed == 1 : await RowOf(db, scope).AnyAsync(row => row.Version == next, cancel).ConfigureAwait(false);
     }
 
-    // Like those of a relay, these statements are kept out of the application's log and traces.
+    // As for the outbox relay, these statements are kept out of the application's logs and traces.
     private async Task<T> UseAsync<T>(Func<DbContext, Task<T>> statement)
     {
         using var quiet = OutboxProbe.Untraced();

@@ -3,29 +3,33 @@ using Swim.V1;
 
 namespace Swim.EntityFrameworkCore.Ownership;
 
-/// <summary>How the writer of a row is related to a relay's cluster.</summary>
+/// <summary>Describes how the program that wrote an outbox row is related to a relay's cluster.</summary>
 internal enum RowOwner
 {
-    /// <summary>It is or was a member, or the row may run in any cluster of this kind.</summary>
+    /// <summary>The writer's node is or was a member, or the row isn't bound to a node and may run in this cluster.</summary>
     ThisCluster,
 
-    /// <summary>It has this cluster's name and environment, but is no member.</summary>
+    /// <summary>The row has this cluster's name and environment, but its node isn't a member.</summary>
     Stranger,
 
-    /// <summary>It is of the cluster from whose backup this one was restored.</summary>
+    /// <summary>The row belongs to the cluster whose backup this cluster was restored from.</summary>
     Predecessor,
 
+    /// <summary>The row belongs to a cluster with a different name or environment.</summary>
     OtherCluster,
 }
 
-/// <summary>What a program knows of its cluster at one moment.</summary>
-/// <param name="Environment">The name of the host's environment.</param>
-/// <param name="Tag">The tag of the rows that the program writes now.</param>
+/// <summary>
+/// An immutable snapshot of what an application knows about its cluster. The outbox uses it to tag new rows, and to decide which rows this
+/// cluster may submit.
+/// </summary>
+/// <param name="Environment">The name of the host environment, such as Production.</param>
+/// <param name="Tag">The tag for the rows that the application writes now.</param>
 internal sealed record ClusterView(string Environment, RowTag Tag)
 {
     private const int KnownMax = 10_000;
 
-    /// <summary>False unless the last question was answered by a node that has joined its cluster.</summary>
+    /// <summary>True if the last request for the member list was answered by a node that has joined its cluster.</summary>
     public bool IsCurrent { get; init; }
 
     public bool HasNode => Tag.Node != RowTag.NoNode;
@@ -34,13 +38,14 @@ internal sealed record ClusterView(string Environment, RowTag Tag)
 
     private IReadOnlyList<Member> Members { get; init; } = [];
 
-    // These include former members, which the cluster forgets.
+    // This includes former members, which the cluster itself no longer lists.
     private ImmutableHashSet<string> Known { get; init; } = [];
 
     private string? PredecessorScope { get; init; }
 
     private IEnumerable<Member> Ring => Members.Where(static one => one.State != MemberState.Left && !one.Leaving);
 
+    /// <summary>Returns the snapshot updated with a response, which is null if the request failed.</summary>
     public ClusterView After(GetMembersResponse? answer)
     {
         if (answer is not { Joining: false } || answer.Members.FirstOrDefault(static one => one.Self) is not { } self)
@@ -56,7 +61,7 @@ internal sealed record ClusterView(string Environment, RowTag Tag)
         };
     }
 
-    // A member counts in any scope, since the hosts of one cluster may differ in their environment.
+    // A member's rows belong to this cluster whatever their scope, because the hosts of one cluster may have different environments.
     public RowOwner OwnerOf(RowTag? tag)
     {
         if (tag is null || Known.Contains(tag.Node) || tag.Scope == RowTag.ScopeOf(null, Environment)) return RowOwner.ThisCluster;
@@ -64,11 +69,11 @@ internal sealed record ClusterView(string Environment, RowTag Tag)
         return tag.Scope == PredecessorScope ? RowOwner.Predecessor : RowOwner.OtherCluster;
     }
 
-    /// <summary>True if the node is up, and enough members are for the level k.</summary>
+    /// <summary>Returns true if the node is alive, and enough members are alive to reach the durability level K.</summary>
     public bool CanReplicate(string node) => IsCurrent && Find(node)?.State == MemberState.Alive
         && Ring.Count(static one => one.State == MemberState.Alive) >= Math.Min(2, Ring.Count());
 
-    /// <summary>True if a node that was a member has left, was removed, or was replaced at its address.</summary>
+    /// <summary>Returns true if a former member has left, was removed, or was replaced by another node at its address.</summary>
     public bool IsGone(string node) => IsCurrent && Find(node) switch
     {
         null or { State: MemberState.Left } => true,

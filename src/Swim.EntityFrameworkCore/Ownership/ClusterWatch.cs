@@ -5,7 +5,9 @@ using Swim.V1;
 
 namespace Swim.EntityFrameworkCore.Ownership;
 
-/// <summary>Keeps an application's view of its cluster. Relays renew it, and writers only read it, so they never wait for a node.</summary>
+/// <summary>
+/// Caches an application's <c>ClusterView</c>. Relays refresh the view, and writers only read it, so enqueueing never waits for a node.
+/// </summary>
 internal sealed class ClusterWatch
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
@@ -23,7 +25,7 @@ internal sealed class ClusterWatch
 
     public ClusterView View => _view;
 
-    /// <summary>Asks the cluster, unless the view is younger than that.</summary>
+    /// <summary>Returns the view, and first refreshes it from the cluster if it is older than <c>ageMax</c>.</summary>
     public async Task<ClusterView> RenewAsync(SwimClient client, TimeSpan ageMax, CancellationToken cancel)
     {
         if (client.Surroundings.Nodes is ISimulatedNodes simulated)
@@ -44,7 +46,7 @@ internal sealed class ClusterWatch
                 static (to, call) => new Cluster.ClusterClient(to).GetMembersAsync(new(), call), TimeSpan.Zero, cancel, Patience)
                 .ConfigureAwait(false);
             if (answer.Cluster.Length > 0) return answer;
-            // Nodes before 0.5 name their cluster only in their status.
+            // Nodes before version 0.5 report their cluster's name only in their status.
             var status = await caller.CallAsync(
                 static (to, call) => new Cluster.ClusterClient(to).GetStatusAsync(new(), call), TimeSpan.Zero, cancel, Patience)
                 .ConfigureAwait(false);
@@ -54,7 +56,7 @@ internal sealed class ClusterWatch
         }
         catch (SwimException)
         {
-            // A submission meets the same failure, and its row keeps the reason.
+            // The failure isn't reported here. A submission will fail in the same way, and its row records the error.
             return null;
         }
     }

@@ -5,39 +5,43 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Swim.EntityFrameworkCore.Ownership;
 
-/// <summary>What a row is. Each value is the character that stands between the scope and the node of its tag.</summary>
+/// <summary>The kind of an outbox row. Each value is the character that separates the scope from the node in the row's tag.</summary>
 internal enum RowKind
 {
-    /// <summary>Its workflow has yet to be stored.</summary>
+    /// <summary>The row's workflow hasn't been stored in the cluster yet.</summary>
     Waiting = '.',
 
-    /// <summary>The node has stored its workflow, and the row is the second copy.</summary>
+    /// <summary>One node has stored the row's workflow, and the row is kept as the second copy until the workflow is replicated.</summary>
     Held = '+',
 
-    /// <summary>It has no workflow, and only shows that the node uses this database.</summary>
+    /// <summary>The row has no workflow. It only announces that the node uses this database.</summary>
     Announcement = '=',
 }
 
 /// <summary>
-/// Says whose a row is. It is the first word of <see cref="SwimOutboxRow.Aliases"/>, since a column would need a migration. Older relays
-/// take it for a name that no handler has. All tags have one length, so that SQL can compare and replace them.
+/// Identifies the cluster and node that an outbox row belongs to, because several clusters may share a database. The scope is a hash of the
+/// cluster's name and environment. The tag is stored as the first word of <see cref="SwimOutboxRow.Aliases"/>, because a new column would
+/// need a migration, and older relays treat it as an alias that no handler has. All tags have the same length, so that SQL can compare and
+/// replace them.
 /// </summary>
 internal sealed partial record RowTag(string Scope, RowKind Kind, string Node)
 {
     public const int Length = 26;
+
+    /// <summary>The node ID in the tag of a writer that hasn't reached a node yet.</summary>
     public const string NoNode = "0000000000000000";
 
-    /// <summary>Hashes the names of a cluster and an environment. A program that does not know its cluster yet gives null.</summary>
+    /// <summary>Hashes the names of a cluster and an environment. The cluster is null if the application doesn't know it yet.</summary>
     public static string ScopeOf(string? cluster, string environment) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}\n{environment.ToUpperInvariant()}")), 0, 4);
 
-    /// <summary>Reads the tag at the start of a row's aliases, and gives null if there is none.</summary>
+    /// <summary>Returns the tag at the start of a row's aliases, or null if there is none.</summary>
     public static RowTag? Of(string? aliases) =>
         aliases is not null && Form().IsMatch(aliases) ? new RowTag(aliases[1..9], (RowKind)aliases[9], aliases[10..Length]) : null;
 
     public static string NamesIn(string? aliases) => Of(aliases) is null ? aliases ?? "" : aliases![Length..].TrimStart();
 
-    /// <summary>Gives the aliases with this tag in place of any other, or null where the model's column is too short for that.</summary>
+    /// <summary>Returns the aliases with this tag instead of any existing tag, or null if the result is too long for the column.</summary>
     public string? PutInto(string? aliases, DbContext db)
     {
         var tagged = $"{this} {NamesIn(aliases)}".TrimEnd();

@@ -10,14 +10,22 @@ using Swim.EntityFrameworkCore.Ownership;
 namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// Submits the committed rows of one database, and deletes each once two disks of the cluster have its workflow. Every instance runs one.
-/// No row is ever dropped.
+/// The background service that submits the committed outbox rows of one database to the cluster. It deletes a row once two nodes have its
+/// workflow on disk, and never discards a row for another reason. Every instance of the application runs its own relay.
 /// </summary>
+/// <remarks>
+/// Each round does the following:
+/// <list type="number">
+/// <item>Claims and submits the waiting rows that belong to this cluster.</item>
+/// <item>Maintains the rows that remain: held rows, rows of other clusters, and announcements.</item>
+/// <item>Submits one batch of held rows again, to find out whether they have been replicated.</item>
+/// </list>
+/// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "Its loop may outlive its retirement, and the source holds no timer.")]
 internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup, string? tenant, RelayDirectory directory, ILogger log)
     : Chore
 {
-    // A test's clock runs no idle rounds, so a table with rows asks for one after this time.
+    // A test's virtual clock doesn't run idle rounds, so a table that has rows schedules a round explicitly after this time.
     private const long TendingMs = 120_000;
 
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(5);
@@ -36,12 +44,12 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
     private int _faults;
     private bool _hasCheckedIsolation;
 
-    // A database that is away is asked less often, since each failure is logged.
+    // The period grows exponentially while the database is unavailable, because each failure is logged.
     public override TimeSpan Period => setup.Options.PollInterval + TimeSpan.FromSeconds((1 << Math.Min(_faults, 5)) - 1);
 
     public TimeSpan OldestAge => _oldestGroup is { } group ? TimeSpan.FromMilliseconds(NowMs - group.OldestMs) : TimeSpan.Zero;
 
-    /// <summary>True until it has told the directory which database it reads, or has failed to find out.</summary>
+    /// <summary>True until the relay has registered its database in the directory, or has failed to.</summary>
     public bool IsStarting => _fault is null && !directory.Has(this);
 
     public string? Trouble => Problem;
@@ -70,7 +78,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
 
     private SecondCluster Second => field ??= new SecondCluster(setup, Name, Announces, NowMs, log);
 
-    /// <summary>Ends its loop, because its tenant is no longer listed.</summary>
+    /// <summary>Stops the relay, because its tenant is no longer listed.</summary>
     public void Retire()
     {
         _ = _retired.CancelAsync();
@@ -100,7 +108,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // Providers and the application's own context may throw anything.
+            // The database provider and the application's context can throw any exception.
             if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(log, Name, fault);
             (_fault, _faults) = (fault.Message, _faults + 1);
             return null;
@@ -111,13 +119,14 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
 
     private TimeSpan AgeOf(OldestRow row) => _client.Surroundings.Time.GetUtcNow() - SinceOf(row);
 
-    // It is tried only once, so that a login which may not read the setting still relays.
+    // The check runs only once, even if it throws, so that a login that may not read the setting can still relay.
     private async Task CheckIsolationAsync(DbContext db, CancellationToken cancel)
     {
         _hasCheckedIsolation = true;
         if (await OutboxProbe.DoReadersWaitAsync(db, cancel).ConfigureAwait(false)) OutboxLog.ReadersWait(log, Name);
     }
 
+    /// <summary>Runs one round, and returns the delay until the next round, or null to wait for the usual period.</summary>
     private async Task<TimeSpan?> RelayAsync(DbContext db, CancellationToken cancel)
     {
         await LookAsync(IdleViewAge, cancel).ConfigureAwait(false);
@@ -147,7 +156,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         return await _cluster.RenewAsync(_client, ageMax, cancel).ConfigureAwait(false);
     }
 
-    // Gives the time at which the next row is due. A long round ends early, so that the health check stays current.
+    // Returns the time at which the next row is due. A long round stops early, so that the health check stays current.
     private async Task<long?> SendWaitingAsync(OutboxTable table, List<string> tags, CancellationToken cancel)
     {
         var begun = Stopwatch.GetTimestamp();
@@ -162,7 +171,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         return due;
     }
 
-    // A round sends only one batch of them, so that new rows pass. It gives true when the rows of a tag have run out.
+    // Sends only one batch of held rows, so that they don't delay new rows. Returns true if no rows are left for the tag.
     private async Task<bool> SendHeldAsync(OutboxTable table, CancellationToken cancel)
     {
         if (Held.DueAt(NowMs) is not { } tag) return false;
@@ -171,7 +180,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         return rows.Count == 0;
     }
 
-    // Sees to the rows that stay, and gives true if it has changed any.
+    // Maintains the rows that remain in the table, and returns true if it changed any.
     private async Task<bool> TendAsync(OutboxTable table, bool isEmpty, CancellationToken cancel)
     {
         using var quiet = OutboxProbe.Untraced();

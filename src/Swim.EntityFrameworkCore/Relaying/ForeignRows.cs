@@ -4,8 +4,8 @@ using Swim.EntityFrameworkCore.Ownership;
 namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// Watches the rows of nodes that are no members. Once they are abandoned, it adopts those of a cluster that this one has replaced and
-/// those of a writer that never reached a node, and reports the others.
+/// Monitors the outbox rows that belong to nodes outside this cluster. Once such rows are abandoned, it adopts those from a cluster that
+/// this cluster has replaced, and those from a writer that never reached a node. It reports the other rows in the log and the health check.
 /// </summary>
 internal sealed class ForeignRows(string outbox, ILogger log)
 {
@@ -19,7 +19,7 @@ internal sealed class ForeignRows(string outbox, ILogger log)
 
     public string? Problem { get; private set; }
 
-    /// <summary>Whether to adopt rows whose writer never reached a node, and had another environment or cluster name.</summary>
+    /// <summary>True to adopt rows from a writer that never reached a node and had a different environment or cluster name.</summary>
     public bool AdoptsUnassignedRows { get; init; } = true;
 
     /// <summary>Remembers which other clusters use this database. Pass all groups, including announcements.</summary>
@@ -32,7 +32,7 @@ internal sealed class ForeignRows(string outbox, ILogger log)
         _otherClusters.UnionWith(seen.Take(RememberedMax - _otherClusters.Count));
     }
 
-    /// <summary>Gives true if it has adopted any.</summary>
+    /// <summary>Adopts or reports the given groups of foreign rows. Returns true if it adopted any row.</summary>
     public async Task<bool> TendAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
     {
         var limit = table.NowMs - AbandonedAfterMs;
@@ -56,9 +56,9 @@ internal sealed class ForeignRows(string outbox, ILogger log)
 
     private static long WaitsSinceMs(RowGroup group) => group.Kind == RowKind.Waiting ? group.OldestMs : group.UntendedSinceMs;
 
-    // A writer that never reached a node has only guessed its cluster: a console host ignores ASPNETCORE_ENVIRONMENT, for example.
-    // Its rows must be meant for this cluster unless another one uses the database. Comparing scopes would not rule that one out,
-    // since the scope of a client's row lacks the cluster name.
+    // A writer that never reached a node has only guessed its cluster. For example, a console host ignores ASPNETCORE_ENVIRONMENT. Its rows
+    // must be meant for this cluster, unless another cluster uses the database. Comparing scopes can't rule out that other cluster, because
+    // the scope in a client's row doesn't include the cluster name.
     private bool MayAdopt(ClusterView view, RowTag tag) =>
         view.OwnerOf(tag) != RowOwner.OtherCluster || (AdoptsUnassignedRows && tag.Node == RowTag.NoNode && _otherClusters.Count == 0);
 

@@ -4,8 +4,9 @@ using Swim.EntityFrameworkCore.Ownership;
 namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// Looks after the rows that are the second copy of a workflow. They are not submitted while the node with the first copy is down, since
-/// another node would run them again.
+/// Tracks held outbox rows, which serve as the second copy of a workflow that only one node has stored. It decides when to submit them
+/// again, which deletes them if the workflow has been replicated. They aren't submitted while the node with the first copy is down, because
+/// another node would run the workflow again.
 /// </summary>
 internal sealed class HeldRows(string outbox, ILogger log)
 {
@@ -13,10 +14,10 @@ internal sealed class HeldRows(string outbox, ILogger log)
     private const long ReportedAfterMs = 30_000;
     private const long RetryMs = 10_000;
 
-    // A member that has returned gets this long to repair its replica.
+    // The time that a returning member is given to repair its replica.
     private const long RepairMs = 5_000;
 
-    // A node that has just started may take the storing node for alive, until its probes have failed.
+    // The time for failure detection. A node that has just started may consider the storing node alive until its probes have failed.
     private const long DetectionMs = 60_000;
 
     private Dictionary<RowTag, long> _dueMs = [];
@@ -27,14 +28,14 @@ internal sealed class HeldRows(string outbox, ILogger log)
 
     public string? Problem { get; private set; }
 
-    /// <summary>When some of them should be submitted again or reported, or null for neither.</summary>
+    /// <summary>The next time at which rows must be submitted again or reported, or null if nothing is pending.</summary>
     public long? DueMs => _dueMs.Values.Select(static due => (long?)due).Append(Problem is null ? _reportAtMs : null).Min();
 
     public RowTag? DueAt(long nowMs) => _dueMs.FirstOrDefault(one => one.Value <= nowMs).Key;
 
     public void PutOff(RowTag tag, long nowMs) => _dueMs[tag] = nowMs + RetryMs;
 
-    /// <summary>Takes the held rows of this cluster, and gives true if it has changed any.</summary>
+    /// <summary>Schedules, renews or releases this cluster's held rows. Returns true if it changed any row.</summary>
     public async Task<bool> TendAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
     {
         var now = table.NowMs;
@@ -61,12 +62,13 @@ internal sealed class HeldRows(string outbox, ILogger log)
         return changed > 0;
     }
 
-    // Repeating a cancel does no harm, whereas a node that lacks it would run the job. So a cancel does not wait for the storing node.
+    // Cancellations don't wait for the storing node. Repeating a cancellation is harmless, whereas a node that is missing it would run the
+    // job.
     private async Task<int> ReleaseCancelsAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
     {
         var elsewhere = groups.FindAll(group => group.Tag!.Node != view.Tag.Node);
         if (elsewhere.Count == 0 || !view.IsCurrent || table.NowMs < _cancelsDueMs) return 0;
-        // In a partition, the relays of both sides would otherwise pass the rows back and forth without a pause.
+        // Without this delay, the relays on the two sides of a partition would pass the rows back and forth continuously.
         _cancelsDueMs = table.NowMs + RetryMs;
         var count = 0;
         foreach (var group in elsewhere) count += await table.ReleaseCancelsAsync(group.Tag!, view.Tag, cancel).ConfigureAwait(false);

@@ -8,14 +8,20 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
-/// <summary>The questions of an idle relay. They go straight to the connection, so that EF Core logs no statement.</summary>
+/// <summary>
+/// The queries that an idle outbox relay runs. They use the ADO.NET connection directly, so that EF Core doesn't log a statement for each
+/// poll.
+/// </summary>
 internal static class OutboxProbe
 {
-    /// <summary>Starts a parent that is not recorded, below which the usual samplers drop the spans of a database driver.</summary>
+    /// <summary>Starts an unsampled parent activity, under which the usual samplers drop the spans of a database driver.</summary>
     public static Activity Untraced() =>
         new Activity("swim.outbox.poll").SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom()).Start();
 
-    /// <summary>Null where that cannot be told: an interceptor may send the context's statements to another schema.</summary>
+    /// <summary>
+    /// Returns true if the outbox table is empty, or null if raw SQL can't tell. For example, an interceptor may redirect the context's
+    /// statements to another schema.
+    /// </summary>
     public static async Task<bool?> IsEmptyAsync(DbContext db, CancellationToken cancel)
     {
         if (db.GetService<IInterceptors>().Aggregate<IDbCommandInterceptor>() is not null) return null;
@@ -27,7 +33,9 @@ internal static class OutboxProbe
         return await AskAsync(db, query, cancel).ConfigureAwait(false) is null or DBNull;
     }
 
-    /// <summary>True on SQL Server where reading waits for the transactions of others.</summary>
+    /// <summary>
+    /// Returns true if the database is SQL Server without READ_COMMITTED_SNAPSHOT, where reads wait for other transactions.
+    /// </summary>
     public static async Task<bool> DoReadersWaitAsync(DbContext db, CancellationToken cancel)
     {
         const string Query = "SELECT is_read_committed_snapshot_on FROM sys.databases WHERE name = DB_NAME()";

@@ -9,11 +9,14 @@ using Swim.Client.Handlers;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
-/// <summary>Keeps a <see cref="DatabaseRelay"/> for each database of a context, and reports on them together.</summary>
+/// <summary>
+/// The background service that <c>AddOutbox</c> registers for one type of context. It runs a <see cref="DatabaseRelay"/> for each tenant's
+/// database, or a single relay if there are no tenants, and combines their health.
+/// </summary>
 internal sealed class OutboxRelay<TContext> : Chore
     where TContext : DbContext
 {
-    // However many commits go to an unknown database, the tenants are listed no more often than this.
+    // The tenants are listed no more often than this, however many commits go to an unknown database.
     private static readonly TimeSpan RefreshPause = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, DatabaseRelay> _byTenant = new();
@@ -50,7 +53,7 @@ internal sealed class OutboxRelay<TContext> : Chore
 
     private TimeSpan OldestAge => _byTenant.Values.Select(static relay => relay.OldestAge).DefaultIfEmpty().Max();
 
-    /// <summary>Gives each database one round, one after the other.</summary>
+    /// <summary>Runs one round for each database, sequentially.</summary>
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
         var commits = _unrelayed.Pending();
@@ -62,7 +65,7 @@ internal sealed class OutboxRelay<TContext> : Chore
         return waits.Min();
     }
 
-    /// <summary>Gives each database a loop of its own, so that one which hangs holds up no other.</summary>
+    /// <summary>Runs a separate loop for each database, so that a database that hangs doesn't delay the others.</summary>
     public override async Task RepeatAsync(CancellationToken stopping)
     {
         var loops = new Dictionary<DatabaseRelay, Task>();
@@ -84,7 +87,8 @@ internal sealed class OutboxRelay<TContext> : Chore
         }
     }
 
-    // Only commits from before the tenants were listed can be expected to have a relay.
+    // Reports commits that no relay covers, once all relays have started. Only commits from before the tenants were listed can be expected
+    // to have a relay.
     private bool TryReport(List<KeyValuePair<string, Type>> commits)
     {
         if (_fault is not null || _byTenant.Values.Any(static relay => relay.IsStarting)) return false;
@@ -92,7 +96,7 @@ internal sealed class OutboxRelay<TContext> : Chore
         return true;
     }
 
-    // Gives the relays that are new. While the tenants cannot be listed, the known ones go on.
+    // Returns the newly created relays. If the tenants can't be listed, the existing relays continue.
     private async Task<List<DatabaseRelay>> RefreshAsync(CancellationToken cancel)
     {
         if (await ListTenantsAsync(cancel).ConfigureAwait(false) is not { } tenants) return [];
@@ -127,7 +131,7 @@ internal sealed class OutboxRelay<TContext> : Chore
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // The application's own code may throw anything.
+            // The application's callback can throw any exception.
             if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(_log, $"the tenants of {Name}", fault);
             _fault = fault.Message;
             return null;

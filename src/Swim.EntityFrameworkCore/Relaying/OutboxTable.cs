@@ -5,17 +5,23 @@ using Swim.EntityFrameworkCore.Ownership;
 namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// The statements of a relay. They use no SQL of a provider, and no cursor: a row with a lower ID may well be committed later.
+/// The queries and updates that an outbox relay runs against the outbox table. They use no provider-specific SQL. They also keep no cursor,
+/// because a row with a lower ID can be committed later.
 /// </summary>
+/// <remarks>
+/// A relay claims a row by setting its <c>Claim</c> and moving its due time ahead. A held row is the second copy of a workflow that only
+/// one node has stored. A tag (<c>RowTag</c>) at the start of <c>Aliases</c> identifies the row's cluster and node.
+/// </remarks>
 internal sealed class OutboxTable(DbContext db, TimeProvider time)
 {
     public const int BatchMax = 100;
 
-    // Held rows are due this far ahead, where the search for new rows does not meet them. Relays before 0.5 take them after that time.
+    // A held row's due time is set this far ahead, so that the query for new rows doesn't find it. Relays before version 0.5 submit the row
+    // after that time.
     private const long HoldMs = 24 * 3_600_000;
     private const string HeldReason = "Its workflow is not on two disks of the cluster yet, so this row is the second copy.";
 
-    /// <summary>A relay that has died holds its rows for no longer.</summary>
+    /// <summary>How long a claim lasts, which limits how long a crashed relay blocks its rows.</summary>
     public static readonly TimeSpan ClaimTime = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(1);
@@ -31,7 +37,9 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
         return await OutboxProbe.IsEmptyAsync(db, cancel).ConfigureAwait(false) ?? !await Rows.AnyAsync(cancel).ConfigureAwait(false);
     }
 
-    /// <summary>When the first row without a tag, or with one of these, may be taken. It is null if none may within hours.</summary>
+    /// <summary>
+    /// Returns the earliest due time among the rows that have no tag or one of these tags, or null if no row is due within hours.
+    /// </summary>
     public async Task<long?> FirstDueAsync(List<string> tags, CancellationToken cancel)
     {
         using var quiet = OutboxProbe.Untraced();
@@ -40,19 +48,21 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             .FirstOrDefaultAsync(cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Takes rows that are due. The claim only saves work: it is the key that keeps a row from starting twice.</summary>
+    /// <summary>
+    /// Claims a batch of due rows. The claim only avoids duplicate work; the idempotency key is what prevents a row from running twice.
+    /// </summary>
     public Task<List<SwimOutboxRow>> ClaimAsync(List<string> tags, CancellationToken cancel)
     {
         var now = NowMs;
         return ClaimAsync(Own(tags).Where(row => row.DueUnixMs <= now), cancel);
     }
 
-    /// <summary>Takes held rows. They keep their tag, so they are still held if this relay dies.</summary>
+    /// <summary>Claims a batch of held rows. They keep their tag, so they are still held if this relay crashes.</summary>
     public Task<List<SwimOutboxRow>> ClaimHeldAsync(RowTag tag, CancellationToken cancel) => ClaimAsync(Unclaimed(tag), cancel);
 
     public bool HasRoom(SwimOutboxRow row, RowTag tag) => tag.PutInto(row.Aliases, db) is not null;
 
-    /// <summary>Gives claimed rows that tag, where it fits.</summary>
+    /// <summary>Sets the tag of claimed rows, skipping rows in which it doesn't fit.</summary>
     public async Task TagAsync(IEnumerable<SwimOutboxRow> rows, RowTag tag, CancellationToken cancel)
     {
         foreach (var alike in rows.Where(row => HasRoom(row, tag)).GroupBy(row => tag.PutInto(row.Aliases, db)!))
@@ -62,7 +72,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
         }
     }
 
-    /// <summary>Keeps claimed rows as the second copy. The tag must fit them all.</summary>
+    /// <summary>Marks claimed rows as held. The tag must fit in all of them.</summary>
     public async Task HoldAsync(IEnumerable<SwimOutboxRow> rows, RowTag tag, CancellationToken cancel)
     {
         var due = NowMs + HoldMs;
@@ -75,7 +85,10 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
         }
     }
 
-    /// <summary>Shows that held rows are not abandoned. One row shows that for all, so the others are written only twice a day.</summary>
+    /// <summary>
+    /// Records that the held rows with this tag aren't abandoned. Renewing one row is enough to show that, so the other rows are written
+    /// only twice a day.
+    /// </summary>
     public async Task<int> RenewAsync(RowTag tag, CancellationToken cancel)
     {
         var due = NowMs + HoldMs;
@@ -86,7 +99,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             set => set.SetProperty(row => row.DueUnixMs, due).SetProperty(row => row.Claim, Guid.Empty), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Gives the rows of a tag that were written and due by that time another tag, or none, and makes them due now.</summary>
+    /// <summary>Replaces or removes the tag of the rows that were created and due by <c>untilMs</c>, and makes them due now.</summary>
     public Task<int> AdoptAsync(RowTag from, RowTag? to, long untilMs, CancellationToken cancel)
     {
         var now = NowMs;
@@ -98,7 +111,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             cancel);
     }
 
-    /// <summary>Gives the cancels among held rows another tag, and makes them due now.</summary>
+    /// <summary>Replaces the tag of the held rows that are cancellations, and makes them due now.</summary>
     public Task<int> ReleaseCancelsAsync(RowTag held, RowTag to, CancellationToken cancel)
     {
         var now = NowMs;
@@ -108,6 +121,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             cancels, set => set.SetProperty(row => row.Aliases, after).SetProperty(row => row.DueUnixMs, now), cancel);
     }
 
+    /// <summary>Inserts a row that announces this cluster to other relays until <c>untilMs</c>.</summary>
     public async Task AnnounceAsync(RowTag tag, long untilMs, CancellationToken cancel)
     {
         if (tag.PutInto("", db) is not { } aliases) return;
@@ -116,7 +130,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             Id = Guid.NewGuid(),
             Name = "swim:announcement",
             Aliases = aliases,
-            // No relay can read this as a request.
+            // These bytes aren't a valid request, so no relay can submit the row.
             Request = [0xFF],
             CreatedUnixMs = NowMs,
             DueUnixMs = untilMs + HoldMs,
@@ -124,7 +138,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
         await db.SaveChangesAsync(cancel).ConfigureAwait(false);
     }
 
-    // It deletes by key, since a statement that searches would wait for the application's open transactions on some databases.
+    // The rows are deleted by primary key, because on some databases a searching DELETE would wait for the application's open transactions.
     public async Task WithdrawAsync(RowTag announcement, CancellationToken cancel)
     {
         var ids = await With(announcement).Select(static row => row.Id).ToListAsync(cancel).ConfigureAwait(false);
@@ -142,7 +156,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public Task DeleteAsync(List<Guid> ids, CancellationToken cancel) =>
         ids.Count == 0 ? Task.CompletedTask : Rows.Where(row => ids.Contains(row.Id)).ExecuteDeleteAsync(cancel);
 
-    /// <summary>The row keeps its error, and waits while others pass.</summary>
+    /// <summary>Records a failed submission, and postpones the row with exponential backoff so that other rows aren't blocked.</summary>
     public Task PutOffAsync(SwimOutboxRow failed, string why, CancellationToken cancel)
     {
         var waitMs = Math.Min(LongestWait.TotalMilliseconds, FirstWait.TotalMilliseconds * Math.Pow(2, failed.Failures));
@@ -153,7 +167,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             cancel);
     }
 
-    /// <summary>Lets a row wait that has come too early. That counts as no failure.</summary>
+    /// <summary>Postpones a row that was submitted too early, without counting a failure.</summary>
     public Task DelayAsync(SwimOutboxRow early, TimeSpan wait, string why, CancellationToken cancel)
     {
         var due = NowMs + (long)Math.Max(wait.TotalMilliseconds, FirstWait.TotalMilliseconds);
@@ -165,7 +179,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public Task<OldestRow?> OldestAsync(List<string> tags, CancellationToken cancel) => Own(tags).OrderBy(static row => row.CreatedUnixMs)
         .Select(static row => new OldestRow(row.Name, row.CreatedUnixMs, row.Error)).FirstOrDefaultAsync(cancel);
 
-    // PostgreSQL refuses a text with a NUL, or with half of a surrogate pair.
+    // PostgreSQL rejects a string that contains a NUL character or an unpaired surrogate.
     private static string Storable(string text) =>
         string.Concat(text[..Math.Min(text.Length, OutboxRegistration.ErrorLengthMax)].EnumerateRunes()).Replace('\0', ' ');
 
@@ -218,5 +232,5 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     }
 }
 
-/// <summary>What has waited longest.</summary>
+/// <summary>The waiting outbox row that was created first, for the health check.</summary>
 internal sealed record OldestRow(string Name, long CreatedUnixMs, string? Error);

@@ -2,17 +2,17 @@ using System.Collections.Concurrent;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
-/// <summary>Knows which databases an application relays, and takes the news of a commit to the right relay.</summary>
+/// <summary>Tracks which databases an application relays, and wakes the right relay after a commit.</summary>
 internal sealed class RelayDirectory
 {
     private const int UnrelayedMax = 1_000;
 
     private readonly ConcurrentDictionary<DatabaseRelay, string> _databases = new();
 
-    /// <summary>A row was committed to a database that has no relay so far.</summary>
+    /// <summary>Raised when a row is committed to a database that has no relay yet.</summary>
     public event Action? FoundUnrelayed;
 
-    /// <summary>The databases with such commits that nobody has looked at yet, each with the type of its context.</summary>
+    /// <summary>The databases that have had such commits and haven't been checked yet, each with the type of its context.</summary>
     public ConcurrentDictionary<string, Type> Unrelayed { get; } = new();
 
     public bool Has(string database) => _databases.Any(one => one.Value == database);

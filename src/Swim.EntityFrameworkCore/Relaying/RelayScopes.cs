@@ -6,7 +6,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
-/// <summary>Makes the contexts of relays, whose statements are no news to whoever logs those of the application.</summary>
+/// <summary>
+/// Creates the database contexts that relays use. Their SQL statements are logged at the Debug level, so that polling doesn't flood the
+/// application's log.
+/// </summary>
 internal static class RelayScopes
 {
     private static readonly ConditionalWeakTable<IServiceProvider, OutboxSetup> OfRelays = [];
@@ -18,7 +21,10 @@ internal static class RelayScopes
         return (DbContext)scope.GetRequiredService(setup.Context);
     }
 
-    /// <summary>This has no effect on pools and factories, which make their options once.</summary>
+    /// <summary>
+    /// Lowers the log level of SQL commands if the scope belongs to a relay. This has no effect on context pools and factories, which
+    /// create their options only once.
+    /// </summary>
     public static void Quieten(IServiceProvider scope, DbContextOptionsBuilder options)
     {
         if (OfRelays.TryGetValue(scope, out _))

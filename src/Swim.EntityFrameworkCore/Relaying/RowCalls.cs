@@ -7,23 +7,26 @@ using AckLevel = Swim.V1.AckLevel;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
-/// <summary>What the cluster has answered for a row.</summary>
-/// <param name="Acked">The level that the row's job or cancel has reached, or null if it is not stored.</param>
-/// <param name="WhyKept">The error to note in the row if it cannot be deleted.</param>
+/// <summary>The result of sending one outbox row to the cluster.</summary>
+/// <param name="Acked">The durability level that the row's job or cancellation has reached, or null if it isn't stored.</param>
+/// <param name="WhyKept">The error to record in the row if the row can't be deleted.</param>
 internal sealed record RowAnswer(AckLevel? Acked, string WhyKept)
 {
-    /// <summary>For a row from a clock that is ahead, the time until it will be accepted.</summary>
+    /// <summary>The time until the row will be accepted, if it was rejected because its writer's clock is ahead.</summary>
     public TimeSpan? Early { get; init; }
 }
 
-/// <summary>Makes the calls that rows stand for. Those with one key are made in the order of their call IDs.</summary>
+/// <summary>
+/// Sends one batch of outbox rows to the cluster, as submissions and cancellations. Rows with the same key are sent in the order of their
+/// call IDs, which record when the application made each call.
+/// </summary>
 internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken cancel)
 {
     private static readonly RowAnswer Damaged = new(null, "Its request is damaged.");
 
     private readonly BlockedKeys _blocked = new();
 
-    // Once no node has answered, the remaining rows would meet the same failure, each after its own pauses.
+    // Set when no node responds. The remaining rows then aren't sent, because each would fail in the same way after its own retries.
     private volatile SwimException? _givenUp;
     private bool _hasLookupFailed;
 
@@ -34,7 +37,7 @@ internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken
         var requests = calls.ConvertAll(static call => call.Submission.Request);
         var rounds = KeyOrder.RoundsOf(requests, NeedsOrder, static request => request.CallId);
 
-        // A cancellation is also sent first, so that the earlier jobs of its batch don't start. Sending it twice changes nothing.
+        // Cancellations are also sent first, so that earlier jobs in the same batch don't start. Sending a cancellation twice is harmless.
         await CancelAllAsync([.. rounds.Skip(1).SelectMany(static round => round).Select(at => calls[at]).Where(IsCancel)])
             .ConfigureAwait(false);
         foreach (var positions in rounds)
@@ -52,13 +55,13 @@ internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken
 
     private static bool NeedsOrder(V1.SubmitWorkflowRequest request) => OlderNodes.HasKeyRule(request) || CancelRows.IsCancel(request);
 
-    // Null where its request cannot be read.
+    // Returns null if the row's request can't be parsed.
     private static RowCall? CallOf(SwimOutboxRow row)
     {
         try
         {
             var request = V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request);
-            // Version 0.4 wrote no call ID. Without one, a cancel would spare the row for being relayed after it.
+            // Version 0.4 wrote no call ID. Without one, a row that is relayed after a later cancellation would escape that cancellation.
             if (request.CallId.Length == 0 && CancelRows.MayReach(request, row.Id)) request.CallId = CallIds.Of(row.CreatedUnixMs, row.Id);
             return new RowCall(row, new Submission(request)
             {
@@ -106,7 +109,7 @@ internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken
         }
     }
 
-    // Nobody sees the response for a row, so only the log can say that a cancelled job still has its key.
+    // The application never sees the response for a row, so only the log can report that a cancelled job still has the row's key.
     private async Task WarnIfCancelledAsync(RowCall call, WorkflowHandle holder)
     {
         var request = call.Submission.Request;
@@ -155,7 +158,7 @@ internal sealed class RowCalls(SwimClient client, ILogger log, CancellationToken
 
         public Submission Submission => submission;
 
-        /// <summary>Null until the call has been made.</summary>
+        /// <summary>The result, or null until the call has been made.</summary>
         public RowAnswer? Answer { get; set; }
     }
 }

@@ -5,20 +5,24 @@ using AckLevel = Swim.V1.AckLevel;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
-/// <summary>Submits a batch of claimed rows, and then deletes, holds or puts off each.</summary>
+/// <summary>
+/// Submits a batch of claimed outbox rows, and updates the table with the results. A row is deleted if its workflow is replicated, held as
+/// the second copy if only one node has stored it, and postponed if the submission failed.
+/// </summary>
 internal sealed class RowSender(SwimClient client, ClusterWatch cluster, ILogger log)
 {
     private static readonly TimeSpan FinishTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>Gives the number of rows that it has deleted.</summary>
+    /// <summary>Sends the rows, and returns the number of rows that were deleted.</summary>
     public async Task<int> SendAsync(OutboxTable table, List<SwimOutboxRow> rows, CancellationToken stopping)
     {
         if (rows.Count == 0) return 0;
-        // A batch may finish during a stop. Rows that are stored and not yet held would run again on a node that starts alone.
+        // The batch gets a grace period during shutdown. A row that is stored but not yet marked as held would run again on a node that
+        // starts alone.
         using var limit = new CancellationTokenSource();
         using var stop = stopping.Register(() => limit.CancelAfter(FinishTime));
         var cancel = limit.Token;
-        // Once this cluster may have stored a row, no other must take it.
+        // The rows are tagged first, because no other cluster may take a row that this cluster might have stored.
         var unowned = rows.Where(static row => RowTag.Of(row.Aliases) is null or { Node: RowTag.NoNode });
         if (cluster.View is { IsCurrent: true } view) await table.TagAsync(unowned, view.Tag, cancel).ConfigureAwait(false);
         var results = await new RowCalls(client, log, cancel).SendAsync(rows).ConfigureAwait(false);
@@ -43,7 +47,8 @@ internal sealed class RowSender(SwimClient client, ClusterWatch cluster, ILogger
         return durable.Count;
     }
 
-    // Gives the rows that it could hold. The node is asked anew, since the client may just have changed to another.
+    // Returns the rows that could be marked as held. The view is refreshed first, because the client may have just switched to another
+    // node.
     private async Task<List<SwimOutboxRow>> HoldAsync(OutboxTable table, List<SwimOutboxRow> rows, CancellationToken cancel)
     {
         if (rows.Count == 0) return [];

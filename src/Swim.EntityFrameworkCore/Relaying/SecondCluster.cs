@@ -4,15 +4,16 @@ using Swim.EntityFrameworkCore.Ownership;
 namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// Notices another running cluster with this one's name and environment. Ordinary rows go too quickly to be seen reliably, so a relay
-/// announces its node with a row that stays for a few polls: once after its start, and repeatedly while it knows of a stranger.
+/// Detects another running cluster that has the same name and environment and uses the same database, which is a misconfiguration. Ordinary
+/// outbox rows disappear too quickly to be seen reliably, so each relay announces its node with a row that stays for a few polls. It does
+/// so once after startup, and repeatedly while it sees rows from an unknown node.
 /// </summary>
 internal sealed class SecondCluster(OutboxSetup setup, string outbox, bool announces, long startedMs, ILogger log)
 {
     private const long FirstAnnouncementMs = 10_000;
     private const long RepetitionMs = 60_000;
 
-    // A new member may write a row before this node has heard of it.
+    // An unknown node is reported only after this time, because a new member can write a row before gossip about it reaches this node.
     private const long GossipMs = 5_000;
 
     private readonly Dictionary<RowTag, Sighting> _strangers = [];
@@ -20,7 +21,7 @@ internal sealed class SecondCluster(OutboxSetup setup, string outbox, bool annou
 
     public string? Problem { get; private set; }
 
-    /// <summary>When it has something to do next, or null for never.</summary>
+    /// <summary>The next time at which there is something to do, or null if nothing is pending.</summary>
     public long? DueMs { get; private set; }
 
     public bool HasSuspects => _strangers.Count > 0;
@@ -29,7 +30,7 @@ internal sealed class SecondCluster(OutboxSetup setup, string outbox, bool annou
 
     private long MemoryMs => 3 * (RepetitionMs + StayMs);
 
-    /// <summary>Takes all rows of the table, and gives true if it has changed any.</summary>
+    /// <summary>Checks all row groups for unknown nodes, and writes or removes announcements. Returns true if it changed any row.</summary>
     public async Task<bool> TendAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
     {
         var now = table.NowMs;
@@ -46,7 +47,7 @@ internal sealed class SecondCluster(OutboxSetup setup, string outbox, bool annou
 
     private void Observe(ClusterView view, List<RowGroup> groups, long now)
     {
-        // Rows from before this start may be of a cluster that no longer runs.
+        // Rows from before this relay started may come from a cluster that is no longer running.
         foreach (var group in groups.Where(group => group.NewestMs > startedMs && view.OwnerOf(group.Tag) == RowOwner.Stranger))
         {
             var tag = group.Tag! with { Kind = RowKind.Waiting };
@@ -80,7 +81,8 @@ internal sealed class SecondCluster(OutboxSetup setup, string outbox, bool annou
         }
         catch (Exception fault) when (fault is not (OutOfMemoryException or OperationCanceledException))
         {
-            // The application's SaveChanges may demand a user, and the relay works without an announcement.
+            // The application's SaveChanges may fail here, for example if it requires a current user. The relay works without an
+            // announcement.
             OutboxLog.NotAnnounced(log, outbox, fault.Message);
         }
     }

@@ -2,7 +2,10 @@ using Swim.EntityFrameworkCore.Ownership;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
-/// <summary>Knows whose rows a table has. Finding that out reads every row, so a large table is read less often.</summary>
+/// <summary>
+/// A cached summary of the outbox table's rows, grouped by the cluster and node that they belong to. Computing it scans the whole table, so
+/// a large table is scanned less often.
+/// </summary>
 internal sealed class TableSurvey
 {
     private const int SmallTableRows = 200;
@@ -14,15 +17,15 @@ internal sealed class TableSurvey
 
     public List<RowGroup> Groups { get; private set; } = [];
 
-    /// <summary>The oldest row that this cluster has yet to store.</summary>
+    /// <summary>The oldest row that this cluster hasn't stored yet.</summary>
     public OldestRow? Oldest { get; private set; }
 
-    /// <summary>When the reading that was last left out is due, or null if none was.</summary>
+    /// <summary>When a scan that was skipped becomes due, or null if none was skipped.</summary>
     public long? DueMs { get; private set; }
 
     public void Invalidate() => _pauseMs = 0;
 
-    /// <summary>Gives the beginnings of the aliases of those rows that this cluster may submit.</summary>
+    /// <summary>Returns the alias prefixes of the waiting rows that this cluster may submit.</summary>
     public List<string> OwnPrefixes(ClusterView view) =>
     [
         .. Groups.Where(group => group.Kind == RowKind.Waiting && view.OwnerOf(group.Tag) == RowOwner.ThisCluster)

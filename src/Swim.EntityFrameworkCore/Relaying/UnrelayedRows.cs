@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// Reports commits to databases that the application does not relay. Nobody here can see whether another program does, so a report
-/// lasts for an hour, and the next such commit repeats it.
+/// Reports commits of outbox rows to databases that this application doesn't relay. It can't tell whether another program relays them, so a
+/// report expires after an hour, and the next such commit raises it again.
 /// </summary>
 internal sealed class UnrelayedRows(RelayDirectory directory, OutboxSetup own, List<OutboxSetup> all, TimeProvider time, ILogger log)
 {
@@ -18,7 +18,10 @@ internal sealed class UnrelayedRows(RelayDirectory directory, OutboxSetup own, L
     public static string Advice(Type context) =>
         $"Unless another program does, it never runs. Call AddOutbox<{context.Name}>(), with UseTenants if there are several databases.";
 
-    /// <summary>Gives the commits of this context. Those of a context without any relay fall to the first one.</summary>
+    /// <summary>
+    /// Returns the unreported commits for this type of context. Commits of a context that has no relay at all are assigned to the first
+    /// registered context.
+    /// </summary>
     public List<KeyValuePair<string, Type>> Pending() =>
         [.. directory.Unrelayed.Where(commit => (all.Find(setup => setup.Context.IsAssignableFrom(commit.Value)) ?? all[0]) == own)];
 
@@ -36,7 +39,8 @@ internal sealed class UnrelayedRows(RelayDirectory directory, OutboxSetup own, L
             if (directory.Has(database) || _reports.ContainsKey(database)) continue;
             OutboxLog.NotRelayed(log, context.Name, database, Advice(context));
             var text = $"{context.Name} has saved work in {database}, which this program does not relay. {Advice(context)}";
-            // A context without a relay of its own is how a program leaves the relaying to another.
+            // A context without its own relay only gets a log entry and isn't unhealthy, because that is how a program leaves relaying to
+            // another program.
             _reports[database] = (now, own.Context.IsAssignableFrom(context) ? text : null);
         }
 

@@ -7,7 +7,10 @@ using Swim.V1;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>Uses a context of its own, because saving the caller's context would also save the caller's other changes.</summary>
+/// <summary>
+/// Writes outbox rows as part of the ambient <c>TransactionScope</c>, for callers that have no <c>DbContext</c>, such as the Hangfire
+/// adapter. It uses its own context, because saving the caller's context would also save the caller's other changes.
+/// </summary>
 internal sealed class AmbientOutbox(OutboxSetup setup, IServiceScopeFactory scopes) : IAmbientOutbox
 {
     public Type Context => setup.Context;
@@ -28,7 +31,7 @@ internal sealed class AmbientOutbox(OutboxSetup setup, IServiceScopeFactory scop
         if (HasTenants) return null;
         var request = WithContext(db =>
         {
-            // A provider that can't enlist throws inside a scope.
+            // A provider that can't enlist throws inside a transaction scope, so the scope is suppressed.
             using var outside = TransactionState.Enlists(db) ? null : new TransactionScope(TransactionScopeOption.Suppress);
             return db.Set<SwimOutboxRow>().Where(one => one.Id == row).Select(static one => one.Request).FirstOrDefault();
         });

@@ -4,7 +4,10 @@ using Swim.Client;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>Rewrites an argument of a job so that each entity is checked when the argument reads it or passes it on.</summary>
+/// <summary>
+/// Rewrites the expression for a job's argument, so that evaluating it checks each entity that it reads or passes to a method. The checks
+/// in <c>GeneratedValues</c> catch values that the database hasn't generated yet, such as the ID of an unsaved order.
+/// </summary>
 internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
 {
     private static readonly MethodInfo PassMethod = typeof(ArgumentGuard).GetMethod(nameof(Pass))!;
@@ -40,7 +43,8 @@ internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
     protected override MemberAssignment VisitMemberAssignment(MemberAssignment node) =>
         node.Update(Checked(node.Expression, values.NoteNamed));
 
-    // A provider has to translate a query, and cannot do that with a check in it. So its values are checked now, and it stays as it is.
+    // A quoted lambda is a query that a LINQ provider must translate, which it can't do with a check inside. The query's captured values
+    // are therefore checked now, and the query is left unchanged.
     protected override Expression VisitUnary(UnaryExpression node)
     {
         if (node.NodeType != ExpressionType.Quote) return base.VisitUnary(node);

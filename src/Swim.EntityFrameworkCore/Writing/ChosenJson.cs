@@ -5,7 +5,9 @@ using Swim.Client;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>Reads the JSON options of an application's client, without starting the application's node or waiting for it.</summary>
+/// <summary>
+/// Reads the JSON options that an application has configured for its Swim client, without starting the embedded node or waiting for it.
+/// </summary>
 internal static class ChosenJson
 {
     public static JsonSerializerOptions? Of(IServiceProvider services)
@@ -17,6 +19,7 @@ internal static class ChosenJson
         return new OptionsFactory<SwimClientOptions>(steps, lastSteps).Create(Options.DefaultName).Json;
     }
 
-    // The step that leads the client to the node names it as a dependency, and may start it to learn its address.
+    // The configuration step that points the client at the embedded node has that node as a generic dependency, and may start the node to
+    // get its address.
     private static bool NeedsNode(object step) => step.GetType().GenericTypeArguments.Any(typeof(ILocalNodes).IsAssignableFrom);
 }

@@ -5,8 +5,8 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// Follows saves and transactions through the diagnostic events of EF Core. An interceptor would miss the contexts that the application
-/// configures itself, and is not told when a transaction is disposed without a commit.
+/// Observes saves and transactions for the outbox through EF Core's diagnostic events. An interceptor isn't used, because it would miss
+/// contexts that the application configures itself, and isn't notified when a transaction is disposed without a commit.
 /// </summary>
 internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
 {
@@ -33,7 +33,7 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
         if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, ByName.ContainsKey);
     }
 
-    // The events that other subscribers have asked for arrive here too.
+    // Events that other subscribers have enabled also arrive here, and are ignored.
     public void OnNext(KeyValuePair<string, object?> value) => ByName.GetValueOrDefault(value.Key)?.Invoke(value.Value!);
 
     public void OnCompleted()

@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// Remembers which scope a context was resolved from. EF Core records that only in the context's options, which pools and factories
-/// share between all scopes.
+/// Remembers which dependency injection scope each context was resolved from, so that enqueueing can use that scope's services. EF Core
+/// records the scope only in the context's options, which pools and factories share among all scopes.
 /// </summary>
 internal static class ContextScopes
 {
@@ -36,7 +36,8 @@ internal static class ContextScopes
         TrackPool(services, typeof(TContext));
     }
 
-    // The container keeps creating a context that gets scoped options, or that has several constructors to choose from.
+    // Returns null to leave the registration unchanged. That is the case if the context gets scoped options, which already identify the
+    // scope, or if the container has to choose among several constructors.
     private static Func<IServiceProvider, object>? FactoryOf(ServiceDescriptor service, bool hasScopedOptions)
     {
         if (service.ImplementationType is not { } type) return service.ImplementationFactory;

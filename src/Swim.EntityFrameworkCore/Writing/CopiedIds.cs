@@ -6,17 +6,19 @@ using Swim.Client;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// Looks for an unsaved ID that was copied before the call, into a variable, an event or a key. Nothing links such a 0 to its entity, so
-/// it is known by its name.
+/// Detects that a job uses the ID of an unsaved entity that was copied before the call, such as into a variable, an event or a key. The
+/// copy is just a 0 with no link to its entity, so it is recognized by its name.
 /// </summary>
 internal static partial class CopiedIds
 {
-    /// <exception cref="InvalidOperationException">A 0 is named after an entity that waits for its ID, as <c>orderId</c> is.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// A value of 0 is named after an entity that has no ID yet, such as <c>orderId</c>.
+    /// </exception>
     public static void Check(DbContext db, Submission submission, GeneratedValues generated, Action<string> warn)
     {
         var request = submission.Request;
         var zeros = ZeroId().Matches(request.InputJson).Select(static match => Letters(match.Groups["name"].Value)).ToHashSet();
-        // The members of entities are not copies, and have been checked already.
+        // Members of entities aren't copies, and have already been checked.
         zeros.ExceptWith(generated.WrittenKeys.Select(Letters));
         if (zeros.Count == 0 && request.InputJson != "0" && !LoneZero().IsMatch(request.IdempotencyKey)) return;
         var unsaved = db.ChangeTracker.Entries().Where(static entry => entry.State == EntityState.Added)
@@ -37,7 +39,7 @@ internal static partial class CopiedIds
 
     private static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
 
-    // Within a text of JSON all quotes are escaped, so this matches only the name of a member.
+    // Quotes inside a JSON string are escaped, so this pattern matches only member names.
     [GeneratedRegex("""
         "(?<name>[\w-]{0,100}id)s?":\s*(\[\s*)?(0\s*[,}\]]|"0"|"0{8}-0000-0000-0000-0{12}")
         """, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]

@@ -2,7 +2,10 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>Keeps a context from detecting changes until it is disposed. For one child, that would search all of its parent's.</summary>
+/// <summary>
+/// Turns off a context's automatic change detection until it is disposed. With detection on, looking up the entry of one child entity would
+/// scan all children of its parent.
+/// </summary>
 internal readonly struct DetectionPause : IDisposable
 {
     private readonly DbContext _db;

@@ -6,12 +6,16 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>A property that a call uses. If it turns out to have no value yet, <paramref name="Report"/> throws or warns.</summary>
+/// <summary>
+/// An entity property that a job's arguments use. If the property turns out to have no value yet, <paramref name="Report"/> throws or logs
+/// a warning.
+/// </summary>
 internal readonly record struct UsedValue(object Entity, IProperty Property, Action<IProperty> Report);
 
 /// <summary>
-/// Finds the values of one call that the database has not generated yet, so that no job runs for order 0. A value that the lambda picks
-/// out is rejected. One that only travels inside an entity gets a warning, because the handler may never read it.
+/// Checks one <c>Enqueue</c> call for values that the database hasn't generated yet, so that no job runs for order ID 0. A value that the
+/// lambda reads explicitly is rejected. A value that is only serialized as part of an entity gets a warning, because the handler may never
+/// read it.
 /// </summary>
 internal sealed class GeneratedValues(DbContext db, Action<string> warn)
 {
@@ -21,46 +25,51 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     private readonly List<UsedValue> _changeable = [];
     private readonly HashSet<object?> _named = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>True if values that only travel inside an entity are rejected too.</summary>
+    /// <summary>True if values that are only serialized as part of an entity are rejected too.</summary>
     public bool IsStrict { get; init; }
 
     /// <summary>The JSON names of the unsaved keys and foreign keys that were written as members of entities.</summary>
     public HashSet<string> WrittenKeys { get; } = [];
 
-    /// <summary>Values that are wrong only if their entity is added later. Otherwise it is plain data, for the handler to save.</summary>
+    /// <summary>
+    /// Unset values of entities that the context doesn't track. They are errors only if the entity is added later. Otherwise, the entity is
+    /// plain data for the handler to save.
+    /// </summary>
     public List<UsedValue> Untracked { get; } = [];
 
-    /// <summary>True if the call uses a value that was made before it, into which an ID may have been copied.</summary>
+    /// <summary>True if the call uses a value that was created earlier, into which an ID may have been copied.</summary>
     public bool MayHaveCopies { get; private set; }
 
-    /// <summary>True if an argument is a literal 0, which is no copy.</summary>
+    /// <summary>True if an argument is a literal 0, which can't be a copied ID.</summary>
     public bool HasLiteralZero { get; set; }
 
     public static InvalidOperationException Refusal(IProperty property) =>
         new($"{NameOf(property)} has no value yet: the database generates it. {Advice}");
 
-    /// <summary>Reports those of <see cref="Untracked"/> whose entities the context is going to insert.</summary>
+    /// <summary>Reports the <see cref="Untracked"/> values of entities that the context is now going to insert.</summary>
     public static void CheckStillUntracked(DbContext db, List<UsedValue> values)
     {
-        // An entity that was put into a collection of a tracked one is added only when changes are detected.
+        // An entity that was put in a collection of a tracked entity becomes Added only when changes are detected.
         if (values.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
         using var pause = new DetectionPause(db);
         foreach (var added in values.Where(one => db.Entry(one.Entity).State == EntityState.Added)) added.Report(added.Property);
     }
 
-    /// <summary>Records an object that the lambda itself wraps, as in <c>new Placed(order)</c>. Its key counts as picked out.</summary>
+    /// <summary>
+    /// Records an object that the lambda wraps explicitly, as in <c>new Placed(order)</c>. Its key then counts as read by the lambda.
+    /// </summary>
     public void NoteNamed(object? value) => _named.Add(value);
 
     public void NoteVariable(object? value) => MayHaveCopies |= value is not (null or DbContext) && TypeOf(value) is null;
 
-    /// <summary>Checks an argument that may be an entity.</summary>
+    /// <summary>Checks the primary key of an argument, if the argument is an entity.</summary>
     public void CheckKeyOf(object? value)
     {
         if (TypeOf(value) is not { } type || type.IsOwned()) return;
         foreach (var key in type.FindPrimaryKey()!.Properties) CheckRead(value, key.Name);
     }
 
-    /// <summary>Checks a member that the lambda reads itself.</summary>
+    /// <summary>Checks a member that the lambda reads directly.</summary>
     public void CheckRead(object? value, string member)
     {
         if (TypeOf(value) is not { } type || type.FindProperty(member) is not { } property) return;
@@ -70,7 +79,9 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         Check(value!, property, Reject);
     }
 
-    /// <summary>Checks what a method reads of the value that it gets at that position. Its own object has position 0.</summary>
+    /// <summary>
+    /// Checks the members that a method reads from the argument at the given position. In an instance method, <c>this</c> has position 0.
+    /// </summary>
     public void CheckPassed(object? value, MethodBase method, int position)
     {
         if (method is ConstructorInfo) NoteNamed(value);
@@ -90,7 +101,9 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         }
     }
 
-    /// <summary>Checks what shows only when the context detects changes: which entities are added, changed or moved.</summary>
+    /// <summary>
+    /// Runs the checks that need change detection, which reveals the entities that are added, modified or moved to another parent.
+    /// </summary>
     public void CheckChanges()
     {
         if (_changeable.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
@@ -105,7 +118,7 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         CheckStillUntracked(db, Untracked);
     }
 
-    /// <summary>Checks an object that was written as JSON, at any depth.</summary>
+    /// <summary>Checks an object that was serialized to JSON, at any depth of the arguments.</summary>
     public void CheckWritten(object value, JsonTypeInfo contract)
     {
         if (TypeOf(value) is not { } type) return;
@@ -115,7 +128,7 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
             if (written is not { Get: not null, AttributeProvider: MemberInfo member }) continue;
             var property = type.FindProperty(member.Name);
             if (property is null && member is PropertyInfo { GetMethod: { } computed }) CheckPassed(value, computed, 0, ReportMember);
-            // A row version is in every copy of an entity, and out of date after any save.
+            // Concurrency tokens are ignored, because every copy of an entity has one, and it is outdated after any save.
             if (property is not { IsConcurrencyToken: false }) continue;
             Check(value, property, needsKey && property.IsPrimaryKey() ? Reject : ReportMember);
             if ((property.IsKey() || property.IsForeignKey()) && Equals(written.Get(value), property.Sentinel))

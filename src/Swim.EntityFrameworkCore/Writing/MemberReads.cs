@@ -6,7 +6,10 @@ using Swim.Client.Values;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>Finds the members of an entity that a constructor, a mapping or a computed property copies.</summary>
+/// <summary>
+/// Finds the members of an entity that a constructor, a mapping method or a computed property reads, by scanning its IL. The outbox uses
+/// this to detect that such code copies a value that the database hasn't generated yet.
+/// </summary>
 internal static class MemberReads
 {
     private const int DepthMax = 4;
@@ -14,8 +17,8 @@ internal static class MemberReads
     private static readonly ConcurrentDictionary<(Type Entity, MethodBase Method, int Position), Dictionary<string, bool>> Known = new();
 
     /// <summary>
-    /// Gives the names of the fields and properties that a method reads directly from one of its first four arguments. With each comes
-    /// whether that is certain, which it is not after a branch.
+    /// Returns the names of the fields and properties that a method reads directly from one of its first four arguments. The value for each
+    /// name is true if the read is certain, and false if it comes after a conditional branch.
     /// </summary>
     public static Dictionary<string, bool> Of(Type entity, MethodBase method, int position) => Known.GetOrAdd(
         (entity, method, position),
@@ -24,7 +27,7 @@ internal static class MemberReads
 
     private static IEnumerable<(string Name, bool IsCertain)> Search(Type entity, MethodBase method, int position, int depth)
     {
-        // A method that gives a bool, such as IsNew or Equals, only asks about the value.
+        // A method that returns a Boolean, such as IsNew or Equals, only tests the value and doesn't copy it.
         if (depth == 0 || (method as MethodInfo)?.ReturnType == typeof(bool)) yield break;
         var steps = Instruction.Of(position == 0 && method is MethodInfo own ? MethodDispatch.On(entity, own) : method);
         var isCertain = true;
@@ -34,7 +37,7 @@ internal static class MemberReads
             if (load.Code.Name != $"ldarg.{position}") continue;
             if (use.Is("ldfld") && use.Member is { } field) yield return (field.Name, isCertain);
             if (use.Member is not MethodBase called) continue;
-            // What is loaded just before a call is its last argument, or else its object.
+            // The value that is loaded just before a call is the call's last argument, or its receiver if it has no arguments.
             var last = called.GetParameters().Length - (called.IsStatic ? 1 : 0);
             if (last == 0 && use.Is("newobj")) continue;
             if (last == 0 && called.Name.StartsWith("get_", StringComparison.Ordinal))

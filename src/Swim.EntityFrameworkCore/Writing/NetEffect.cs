@@ -7,8 +7,9 @@ using Swim.V1;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// Reduces the unsaved rows of each key to their net effect. A relay can't do that, because the rows may fall into different batches.
-/// It happens at each call instead of at the save, because an interceptor can add rows after the save has begun.
+/// Reduces a context's unsaved outbox rows for each key to their net effect. For example, a cancellation removes an earlier job with its
+/// key. A relay can't do that, because the rows may fall into different batches. The reduction happens at each call instead of at the save,
+/// because an interceptor can add rows after the save has started.
 /// </summary>
 internal sealed class NetEffect(DbContext db)
 {
@@ -35,7 +36,8 @@ internal sealed class NetEffect(DbContext db)
 
             if (!IsSkippedFor(call, earlier)) break;
 
-            // Another caller may have cancelled the key between the two calls, and that must not cancel the later one.
+            // The earlier row takes the later call's ID. Another caller may have cancelled the key between the two calls, and that
+            // cancellation must not apply to the later call.
             earlier.Request.CallId = request.CallId;
             earlier.Row.Request = earlier.Request.ToByteArray();
             return false;
@@ -45,7 +47,7 @@ internal sealed class NetEffect(DbContext db)
         return true;
     }
 
-    /// <summary>Forgets all rows, which have been saved or discarded.</summary>
+    /// <summary>Stops tracking all rows, after they have been saved or discarded.</summary>
     public void Clear() => _unsaved.Clear();
 
     private static bool Overrides(Call later, Call earlier) =>

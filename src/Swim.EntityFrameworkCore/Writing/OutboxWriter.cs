@@ -21,13 +21,16 @@ using Swim.EntityFrameworkCore.Relaying;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>Makes rows. Each holds a finished request with a key, so a relay may submit it any number of times.</summary>
+/// <summary>
+/// Converts <c>Enqueue</c> and <c>Cancel</c> calls to outbox rows, and adds them to a database context. Each row contains a complete
+/// request with an idempotency key, so a relay can safely submit it any number of times.
+/// </summary>
 internal sealed record OutboxWriter
 {
-    // This one serves a context in a process without an application.
+    // The writer for a context in a process that has no Swim application.
     private static readonly OutboxWriter Plain = new(null, null);
 
-    // These serve applications that leave the relaying to another program. The key is a singleton of each.
+    // The writers for applications that leave relaying to another program. Each is keyed by a singleton service of its application.
     private static readonly ConditionalWeakTable<IOptions<SwimClientOptions>, OutboxWriter> WithoutRelay = [];
 
     private readonly ConcurrentDictionary<string, bool> _told = new();
@@ -50,7 +53,7 @@ internal sealed record OutboxWriter
 
     public ILogger Log { get; }
 
-    /// <summary>Gives the tag for the rows of a context. Any cluster may take a row without one.</summary>
+    /// <summary>Returns the tag for a context's rows, or null. Any cluster may take a row that has no tag.</summary>
     public Func<DbContext, RowTag?>? TagFor { get; init; }
 
     private Surroundings Surroundings { get; init; }
@@ -73,7 +76,10 @@ internal sealed record OutboxWriter
             : OutboxApplication.WriterFor(db) ?? Plain;
     }
 
-    /// <summary>Gives it for a context that may belong to another test, whose clock and IDs it must not touch.</summary>
+    /// <summary>
+    /// Returns a copy of this writer for a context that may belong to another test. The copy doesn't tag rows, and doesn't touch this
+    /// application's clock and IDs.
+    /// </summary>
     public OutboxWriter Borrowed() => this with { Surroundings = Surroundings with { Nodes = null }, TagFor = null };
 
     public Task<int> AdoptAsync(DbContext db, RowTag from, CancellationToken cancel) =>
@@ -85,7 +91,7 @@ internal sealed record OutboxWriter
         var generated = GeneratedValuesOf(db);
         var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
         foreach (var value in call.Values) generated.CheckKeyOf(value);
-        // The relay may be late, and that must not lengthen the delay.
+        // The delay is converted to an absolute time, so that a late relay doesn't lengthen it.
         if (options is { At: null, After: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= Spelling.WaitMax)
             options = options with { At = Surroundings.Time.GetUtcNow() + delay, Delay = null };
         Add(db, generated, () => JobDocument.Write(call, options, _json.ForHandlers, Handlers));
@@ -111,11 +117,11 @@ internal sealed record OutboxWriter
         Surroundings.Hooks.OnCancelled(key);
     }
 
-    /// <summary>Adds a finished request as the row with that ID.</summary>
+    /// <summary>Adds a complete request as a row with the given ID.</summary>
     public void AddRow(DbContext db, Guid id, Submission submission) =>
         PendingRows.Of(db, this).Add(RowOf(db, id, submission), submission.Request, []);
 
-    /// <summary>Wakes the relay of that database, or has it reported that there is none.</summary>
+    /// <summary>Wakes the database's relay after a commit, or reports that it has no relay.</summary>
     public void OnCommitted(string database, Type context)
     {
         if (_relays is not null) _relays.OnCommitted(database, context);
@@ -148,7 +154,7 @@ internal sealed record OutboxWriter
         if (!CancelRows.IsCancel(submission.Request))
             Surroundings.Hooks.Apply(submission, Handlers, scope, inheritsScope: scope != ServicesInOptionsOf(db));
         var pending = PendingRows.Of(db, this);
-        // These look at all that the context tracks. For each call of a long loop, that would take quadratic time.
+        // These checks scan everything that the context tracks. Running them for each call of a long loop would take quadratic time.
         if (pending.IsWorthSearching(submission.Name!))
         {
             generated.CheckChanges();
@@ -186,7 +192,7 @@ internal sealed record OutboxWriter
         return aliases;
     }
 
-    // The application's conventions may limit a column, and a trace is not worth failing its save.
+    // The application's conventions may limit the column's length, and a trace isn't worth failing the save.
     private string? IfItFits(DbContext db, string column, string? text)
     {
         var length = db.Model.FindEntityType(typeof(SwimOutboxRow))!.FindProperty(column)?.GetMaxLength();

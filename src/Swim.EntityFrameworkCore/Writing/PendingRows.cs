@@ -6,8 +6,9 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// The rows that a context has been given and has not committed. EF Core keeps an unsaved row through a rollback. That is right if its
-/// entities are unsaved too, and wrong if it was enqueued after they were saved.
+/// Tracks the outbox rows that were added to one context and aren't committed yet, and drops rows that a rollback has invalidated. EF Core
+/// keeps an unsaved row after a rollback. That is correct if the row's entities are unsaved too, but wrong if the row was enqueued after
+/// they were saved in that transaction.
 /// </summary>
 internal sealed class PendingRows(DbContext db)
 {
@@ -19,7 +20,8 @@ internal sealed class PendingRows(DbContext db)
     private readonly Dictionary<string, int> _counts = [];
     private readonly NetEffect _netEffect = new(db);
 
-    // These were unsaved beside a row that rests on a transaction, before that ended. The row may be meant for one of them.
+    // The entities that were unsaved together with a row that depends on a transaction, before that transaction ended. The row may be meant
+    // for one of these entities, so it is kept if they are saved after a rollback.
     private readonly HashSet<object> _companions = new(ReferenceEqualityComparer.Instance);
     private OutboxWriter _writer = null!;
 
@@ -28,7 +30,7 @@ internal sealed class PendingRows(DbContext db)
         ContextEvents.Listen();
         var rows = ByContext.GetValue(db, static db => new PendingRows(db));
         rows._writer = writer;
-        // A pooled context may never have saved what its last user enqueued.
+        // A pooled context may still have entries for rows that its previous user never saved.
         if (rows._rows is [.., var last] && !rows.IsAdded(last.Row)) rows.Prune();
         return rows;
     }
@@ -38,27 +40,30 @@ internal sealed class PendingRows(DbContext db)
     public static IEnumerable<EntityEntry> UnsavedEntities(DbContext db) =>
         db.ChangeTracker.Entries().Where(static entry => entry is { State: not EntityState.Unchanged, Entity: not SwimOutboxRow });
 
-    /// <summary>False once many unsaved rows of this name have passed the same checks.</summary>
+    /// <summary>Returns false once many unsaved rows with this name have passed the expensive checks.</summary>
     public bool IsWorthSearching(string name) => _counts.GetValueOrDefault(name) < SearchesMax;
 
-    /// <summary>Adds a row to the context, unless an unsaved row with its key already stands for it.</summary>
+    /// <summary>Adds a row to the context, unless an unsaved row with the same key makes it redundant.</summary>
     public void Add(SwimOutboxRow row, V1.SubmitWorkflowRequest request, IReadOnlyList<UsedValue> untracked)
     {
         _counts[row.Name] = _counts.GetValueOrDefault(row.Name) + 1;
         var transaction = TransactionState.Of(db);
-        // A retrying strategy repeats the call together with any kind of change.
+        // A retrying execution strategy repeats the call together with any kind of change, not only with changes that the context has
+        // accepted.
         var followsChanges = ExecutionStrategy.Current is null ? transaction?.HasAcceptedChanges : transaction?.HasChanges;
         var restsOn = followsChanges == true ? transaction : null;
         if (_netEffect.TryAdd(row, request, restsOn))
             _rows.Add(new Pending(db.Add(row).Entity, restsOn, ExecutionStrategy.Current, untracked));
         if (followsChanges != true || !IsWorthSearching(row.Name)) return;
         NoteCompanions();
-        // A pooled context forgets its subscribers, so this is renewed.
+        // A pooled context drops its event subscribers when it is returned, so the subscription is renewed.
         db.ChangeTracker.Tracked -= OnTracked;
         db.ChangeTracker.Tracked += OnTracked;
     }
 
-    /// <exception cref="InvalidOperationException">An entity in a row was added after the call, and gets a value only now.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// An entity that a row uses was added after the call, and gets its generated value only in this save.
+    /// </exception>
     public void OnSaving()
     {
         DropRolledBack();
@@ -71,7 +76,7 @@ internal sealed class PendingRows(DbContext db)
     {
         if (_rows.Count == 0) return;
         _netEffect.Clear();
-        // A save that does not accept its changes leaves them added.
+        // A save that doesn't accept its changes leaves the rows in the Added state, so they remain tracked.
         Prune();
         var (writer, database, context) = (_writer, DatabaseName.Of(db), db.GetType());
         if (transaction is { IsFollowed: true }) transaction.Committed += () => writer.OnCommitted(database, context);

@@ -5,7 +5,10 @@ using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>One change that was saved in a transaction. Where EF Core saw neither a commit nor a rollback, it tells which it was.</summary>
+/// <summary>
+/// A sample change that was saved in a transaction. If EF Core saw neither a commit nor a rollback, checking whether this change is in the
+/// database reveals the transaction's outcome.
+/// </summary>
 internal sealed class SavedChange(EntityEntry entry)
 {
     private readonly EntityState _kind = entry.State;
@@ -17,7 +20,9 @@ internal sealed class SavedChange(EntityEntry entry)
     public static SavedChange? Next(DbContext db) =>
         PendingRows.UnsavedEntities(db).FirstOrDefault(static one => !one.Metadata.IsOwned()) is { } first ? new SavedChange(first) : null;
 
-    /// <summary>Asks the database. Null where that cannot tell, or the change is of another context, which may be in use.</summary>
+    /// <summary>
+    /// Queries the database. Returns null if the answer is inconclusive, or if the change belongs to another context, which may be in use.
+    /// </summary>
     public bool? IsStored(DbContext db)
     {
         if (entry.Context != db || (_kind == EntityState.Modified && _replaced.Length == 0)) return null;
@@ -29,12 +34,13 @@ internal sealed class SavedChange(EntityEntry entry)
         }
         catch (Exception failure) when (failure is DbException or InvalidOperationException)
         {
-            // The application has not asked for this query, so its save must not fail for it.
+            // The application didn't request this query, so its failure must not fail the application's save.
             return null;
         }
     }
 
-    // Entities that announce their changes keep no original values, and EF Core throws if asked. Update() takes the new ones for them.
+    // Entities that raise change notifications keep no original values, and EF Core throws if they are requested. After Update(), the
+    // original values equal the new values, so they prove nothing.
     private static bool ReplacesKnownValue(PropertyEntry property) => property.IsModified
         && property.EntityEntry.Metadata.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications
         && !property.Metadata.GetValueComparer().Equals(property.OriginalValue, property.CurrentValue);

@@ -6,38 +6,45 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>What has happened in one transaction, which several contexts may share.</summary>
+/// <summary>
+/// What the outbox knows about one database transaction, which several contexts may share: whether it has changes, and how it ended.
+/// </summary>
 internal sealed class TransactionState
 {
     private static readonly ConditionalWeakTable<object, TransactionState> Open = [];
 
-    // EF Core gives the transaction another ID in each context that uses it.
+    // EF Core gives the transaction a different ID in each context that uses it.
     private readonly HashSet<Guid> _ids = [];
     private volatile bool _isRolledBack;
 
     public event Action? Committed;
 
-    /// <summary>True once rows of the database were changed in it.</summary>
+    /// <summary>True once the transaction has changed rows in the database.</summary>
     public bool HasChanges { get; set; }
 
-    /// <summary>True once a context has taken entities for saved in it, and so will not save them again.</summary>
+    /// <summary>
+    /// True once a context has marked entities as saved in this transaction, so it won't save them again after a rollback.
+    /// </summary>
     public bool HasAcceptedChanges { get; set; }
 
     public bool IsRolledBack => _isRolledBack;
 
-    /// <summary>The first change that was saved in it, until the database has been asked about that.</summary>
+    /// <summary>The first change that was saved in the transaction. It is cleared after <c>Verify</c> has checked it.</summary>
     public SavedChange? FirstChange { get; set; }
 
-    /// <summary>True once a save has failed in it.</summary>
+    /// <summary>True once a save has failed in the transaction.</summary>
     public bool HasFailed { get; set; }
 
-    /// <summary>True where it looks rolled back, but may have been committed through ADO.NET.</summary>
+    /// <summary>True if the transaction appears to be rolled back, but may have been committed directly through ADO.NET.</summary>
     public bool IsInDoubt { get; private set; }
 
-    /// <summary>True where EF Core will tell how it ends. It does not for a transaction that ADO.NET has begun.</summary>
+    /// <summary>
+    /// True if the end of the transaction will be observed. EF Core doesn't report the end of a transaction that was started through
+    /// ADO.NET.
+    /// </summary>
     public bool IsFollowed { get; private init; }
 
-    /// <summary>Gives the transaction that a context is in, or null.</summary>
+    /// <summary>Returns the state of the context's current transaction, or null if there is none.</summary>
     public static TransactionState? Of(DbContext db)
     {
         if (!db.Database.IsRelational()) return null;
@@ -54,13 +61,15 @@ internal sealed class TransactionState
     public static void Begin(DbTransaction transaction, Guid id) =>
         Open.AddOrUpdate(transaction, new TransactionState { IsFollowed = true, _ids = { id } });
 
-    /// <summary>Ends a transaction. Whether it was committed is unknown if it was only disposed.</summary>
+    /// <summary>
+    /// Records the end of a transaction. <c>isCommitted</c> is null if the transaction was only disposed, which leaves its outcome unknown.
+    /// </summary>
     public static void End(DbTransaction transaction, Guid id, bool? isCommitted)
     {
         if (!Open.TryGetValue(transaction, out var state)) return;
         lock (state._ids)
         {
-            // Npgsql uses one object for all transactions of a connection, so a late disposal may meet the next one.
+            // Npgsql reuses one object for all transactions of a connection, so a late disposal may refer to an earlier transaction.
             if (!state._ids.Contains(id)) return;
         }
 
@@ -69,7 +78,9 @@ internal sealed class TransactionState
         state.End(isCommitted == true);
     }
 
-    /// <summary>Finds out, once, whether a transaction that looks rolled back was committed through ADO.NET.</summary>
+    /// <summary>
+    /// Checks, at most once, whether a transaction that appears to be rolled back was actually committed through ADO.NET.
+    /// </summary>
     public void Verify(DbContext db)
     {
         if (!IsInDoubt) return;
@@ -87,12 +98,12 @@ internal sealed class TransactionState
         }
         catch (InvalidOperationException)
         {
-            // The scope is complete, so nothing more is saved in it.
+            // The scope has been completed, so nothing more can be saved in it.
             return null;
         }
     }
 
-    // What a connection saves outside of the scope stays when that is aborted.
+    // Returns false if the context's connection doesn't join a TransactionScope. Its changes then persist even if the scope is aborted.
     public static bool Enlists(DbContext db) => db.Database.ProviderName != "Microsoft.EntityFrameworkCore.Sqlite"
         && db.Database.GetConnectionString()?.Replace(" ", "").Contains("Enlist=false", StringComparison.OrdinalIgnoreCase) != true;
 

@@ -6,7 +6,10 @@ using Swim.V1;
 
 namespace Swim.Hangfire.Jobs;
 
-/// <summary>Stores, finds and lists Hangfire jobs in the cluster.</summary>
+/// <summary>
+/// Stores, finds and lists Hangfire jobs in the cluster. Each job is a Swim workflow. A continuation also has a link, which is a separate
+/// task that releases it when its parent has finished.
+/// </summary>
 internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox)
 {
     private const int PageSize = 1_000;

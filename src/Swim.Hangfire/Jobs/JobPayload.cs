@@ -33,7 +33,7 @@ internal sealed record MethodCall(string Type, string Method, string? ParameterT
     public InvocationData ToInvocation() => new(Type, Method, ParameterTypes, Arguments, Queue);
 }
 
-/// <summary>What an attempt leaves behind: as the job's output if it succeeded, and as its checkpoint otherwise.</summary>
+/// <summary>The state that an attempt saves: as the job's output if it succeeded, and as its checkpoint otherwise.</summary>
 /// <param name="Generation">How often the job had been retried manually. The state is outdated in any later generation.</param>
 /// <param name="State">The state that Hangfire applied last.</param>
 /// <param name="Parameters">The job parameters that attempts have changed.</param>

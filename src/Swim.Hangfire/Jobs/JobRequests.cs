@@ -12,7 +12,10 @@ using Swim.V1;
 
 namespace Swim.Hangfire.Jobs;
 
-/// <summary>Writes the requests that store Hangfire jobs as Swim jobs.</summary>
+/// <summary>
+/// Builds the requests that store Hangfire jobs as Swim jobs. It also builds links, which are the tasks that release a continuation when
+/// its parent has finished.
+/// </summary>
 internal static class JobRequests
 {
     private const int InputBytesMax = 2_000_000, NameLengthMax = 100, ArgumentLengthMax = 48, CallLengthMax = 160, TemplatesMax = 1_000;

@@ -5,7 +5,10 @@ using Swim.V1;
 
 namespace Swim.Hangfire.Jobs;
 
-/// <summary>Provides the Swim client, provided that its cluster lets only the application submit Hangfire jobs.</summary>
+/// <summary>
+/// Provides the Swim client, after verifying that its cluster requires TLS. A Hangfire job can call any allowed method, so only
+/// authenticated callers may submit jobs.
+/// </summary>
 internal sealed class SecureClient(IServiceProvider services)
 {
     private const long CheckPeriodMs = 60_000;

@@ -10,7 +10,7 @@ namespace Swim.Hangfire.Jobs;
 /// <summary>A snapshot of a job in the cluster or the outbox, translated to Hangfire's states.</summary>
 /// <param name="Payload">The job's input.</param>
 /// <param name="Run">The job's workflow, or null while the job is only in the outbox.</param>
-/// <param name="Progress">What its latest attempt left behind, if anything.</param>
+/// <param name="Progress">The state that the job's latest attempt saved, if any.</param>
 internal sealed record StoredJob(JobPayload Payload, Workflow? Run, JobProgress? Progress)
 {
     public V1.Task? Task => Run?.Tasks[^1];

@@ -6,7 +6,7 @@ namespace Swim.Hangfire.Jobs;
 /// <summary>The names of the adapter's handlers and labels. Stored jobs contain them, so they can never change.</summary>
 internal static class Tools
 {
-    /// <summary>The pool of the short tasks that create and release jobs. Each queue has a pool of its own.</summary>
+    /// <summary>The pool of the short tasks that create and release jobs. Each queue has its own pool.</summary>
     public const string Pool = "hangfire";
 
     public const string Occurrence = $"{Pool}:occurrence", Link = $"{Pool}:link", LinkFailed = $"{Pool}:link-failed";

@@ -5,7 +5,9 @@ using Swim.Client;
 
 namespace Swim.Hangfire.Migration;
 
-/// <summary>The outcome of one pass over the old storage. It is thread-safe.</summary>
+/// <summary>
+/// The outcome of one import pass over the old storage, which is the application's original Hangfire storage. It is thread-safe.
+/// </summary>
 internal sealed class ImportReport(bool isDryRun)
 {
     private readonly int[] _moved = new int[Enum.GetValues<ImportedKind>().Length];
@@ -17,7 +19,7 @@ internal sealed class ImportReport(bool isDryRun)
     /// <summary>The reason for each job that can't move, by the job's description.</summary>
     public ConcurrentDictionary<string, string> Staying { get; } = new();
 
-    /// <summary>Whether a job that can move is left, because it was locked or its copy hasn't been replicated yet.</summary>
+    /// <summary>True if a job that can move remains, because it was locked or its copy hasn't been replicated yet.</summary>
     public bool IsUnfinished { get; set; }
 
     public bool HasMoved => _moved.Any(static count => count > 0);

@@ -7,7 +7,9 @@ using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Migration;
 
-/// <summary>Stores the copy of an old job in the cluster, and tells it from anything else that has the same key.</summary>
+/// <summary>
+/// Copies a job from Hangfire's old storage to the cluster, and distinguishes that copy from any other workflow with the same key.
+/// </summary>
 internal static class JobCopy
 {
     /// <summary>

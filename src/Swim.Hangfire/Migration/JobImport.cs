@@ -27,7 +27,7 @@ internal sealed class JobImport(SwimStorage storage)
 
     private JobStorage Old => storage.Old.Storage!;
 
-    /// <summary>Makes one pass. <paramref name="mayContinue"/> is asked before each batch.</summary>
+    /// <summary>Makes one pass. <paramref name="mayContinue"/> is called before each batch.</summary>
     public void Run(ImportReport report, Func<bool> mayContinue)
     {
         using var old = Old.GetConnection();

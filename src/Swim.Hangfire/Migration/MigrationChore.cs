@@ -6,7 +6,10 @@ using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Migration;
 
-/// <summary>Saves the recurring jobs from before startup, and then runs the import or the way back, with their log and health.</summary>
+/// <summary>
+/// The background service for migrating between Hangfire's storage and Swim. It saves the recurring jobs that were changed before startup,
+/// and then runs the import or the return to Hangfire. It also logs their progress and reports their health.
+/// </summary>
 internal sealed class MigrationChore(
     SwimStorage storage, MigrationPlan plan, StartupGate startup, JobImport jobs, RecurringImport recurring, WayBack wayBack,
     ILoggerFactory loggers) : Chore
@@ -18,7 +21,7 @@ internal sealed class MigrationChore(
     private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
     private readonly HashSet<string> _loggedJobs = [];
 
-    // What was logged last, so that an unchanged situation isn't logged in every round.
+    // The last situation that was logged, so that an unchanged situation isn't logged in every round.
     private object? _logged;
     private string? _failure, _staying;
 

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Swim.Hangfire.Migration;
 
 /// <summary>
-/// Remembers the queues that contain only moved jobs. Nothing removes those entries once the last Hangfire server has stopped, and listing
-/// them takes quadratic time on SQLite. So a queue is listed again only when its length changes.
+/// Remembers the old storage's queues that contain only jobs that have already been imported. Nothing removes those entries once the last
+/// Hangfire server has stopped, and listing them takes quadratic time on SQLite. So a queue is listed again only when its length changes.
 /// </summary>
 internal sealed class MovedQueues
 {

@@ -91,7 +91,9 @@ internal sealed class OldStorage(MigrationPlan plan)
 
     public bool MayHave(string id) => IsImporting && id.Length > 0 && JobIds.GuidOf(id) is null;
 
-    /// <summary>Returns the state of a job that was never imported, for its continuation that is still in Swim on the way back.</summary>
+    /// <summary>
+    /// Returns the state of a job that was never imported. During a return to Hangfire, its continuation may still be in Swim.
+    /// </summary>
     public string? StateOnWayBack(string id)
     {
         if (!plan.LeavesHangfireInCharge || JobIds.GuidOf(id) is not null) return null;
@@ -131,8 +133,8 @@ internal sealed class OldStorage(MigrationPlan plan)
         using var old = storage.GetConnection();
         if (plan.Direction != MigrationDirection.Return && RecurringJobIn(old, id) is null) return false;
 
-        // The import holds this lock from when it looks for an overdue occurrence until it has removed the job. On the way back, Hangfire
-        // holds it from when it chooses the first occurrence until it has stored the job.
+        // The import holds this lock from when it looks for an overdue occurrence until it has removed the job. During a return to
+        // Hangfire, Hangfire holds it from when it chooses the first occurrence until it has stored the job.
         using var _ = LockRecurringJob(old, id, RecurringLockTimeout);
         if (RecurringJobIn(old, id) is not { } hash) return false;
         var created = JobHelper.DeserializeNullableDateTime(hash.GetValueOrDefault(RecurringHash.CreatedAt))?.ToUniversalTime();

@@ -7,7 +7,10 @@ using Swim.V1;
 
 namespace Swim.Hangfire.Migration;
 
-/// <summary>Moves recurring jobs back to the old storage, and counts what Swim still has to run.</summary>
+/// <summary>
+/// Implements <c>ReturnToHangfire</c>. It moves recurring jobs back to Hangfire's own storage, and counts the jobs that Swim still has to
+/// run.
+/// </summary>
 internal sealed class WayBack(SwimStorage storage, MigrationPlan plan)
 {
     // When each recurring job was found in, or copied to, the old storage.

@@ -18,7 +18,7 @@ internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause C
     // Without this margin, a worker that is always one occurrence behind would skip them all.
     private static readonly TimeSpan SupersededAfter = TimeSpan.FromSeconds(5);
 
-    /// <summary>Tells whether an occurrence is so late that <see cref="MisfireHandlingMode.Ignorable"/> skips it.</summary>
+    /// <summary>Returns true if an occurrence is so late that <see cref="MisfireHandlingMode.Ignorable"/> skips it.</summary>
     public static bool IsMisfire(DateTime due, DateTime now) => now - due > IgnorableAfter;
 
     public static string RequestIdOf(string jobId) => CreatedPrefix + jobId;

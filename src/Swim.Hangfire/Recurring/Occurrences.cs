@@ -10,7 +10,10 @@ using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Recurring;
 
-/// <summary>Creates the job of an occurrence through Hangfire, so that the application's client and state filters run.</summary>
+/// <summary>
+/// Handles an occurrence of a recurring job's schedule. It creates the job through Hangfire, so that the application's client and state
+/// filters run.
+/// </summary>
 internal sealed class Occurrences(SwimStorage storage, StartupGate startup, MigrationPlan plan)
 {
     /// <summary>Returns the ID of the job, or null if there is none.</summary>

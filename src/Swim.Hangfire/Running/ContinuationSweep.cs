@@ -7,8 +7,9 @@ using Swim.Hangfire.Storage;
 namespace Swim.Hangfire.Running;
 
 /// <summary>
-/// Looks for continuations that have no link left. A backup can contain a continuation without its link, or a finished link without its
-/// signal, and a continuation that is retried through Swim's API starts waiting again.
+/// A background service that finds continuations that no longer have a link, which is the task that releases a continuation when its parent
+/// has finished. A backup can contain a continuation without its link, or a finished link without its signal, and a continuation that is
+/// retried through Swim's API starts waiting again.
 /// </summary>
 internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup, ILoggerFactory loggers) : Chore
 {

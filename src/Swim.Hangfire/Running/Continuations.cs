@@ -10,8 +10,8 @@ using Swim.Hangfire.Storage;
 namespace Swim.Hangfire.Running;
 
 /// <summary>
-/// Runs links. A continuation is stored under its own key and waits for a signal, so it can be found and deleted like any job. Its link is
-/// a Swim continuation of the parent, and sends that signal or deletes the job. A link is idempotent.
+/// Implements Hangfire's continuations. A continuation is stored under its own key and waits for a signal, so it can be found and deleted
+/// like any job. A separate task, its link, runs after the parent and either sends that signal or deletes the job. A link is idempotent.
 /// </summary>
 internal sealed class Continuations(SwimStorage storage, StartupGate startup, ILoggerFactory loggers)
 {
@@ -86,6 +86,7 @@ internal sealed class Continuations(SwimStorage storage, StartupGate startup, IL
 
     private static TaskFailedException Missing(string message) => new("JOB_NOT_FOUND", message);
 
+    /// <summary>Releases the continuation if its condition matches the parent's final state, and deletes it otherwise.</summary>
     private static void Settle(SwimStorage storage, StoredJob child, string parentState)
     {
         var parent = child.Payload.Parent!;

@@ -13,8 +13,8 @@ using Swim.Hangfire.Storage;
 namespace Swim.Hangfire.Running;
 
 /// <summary>
-/// One attempt of a job. Hangfire's filters elect each state, as they would on its server. The states exist only in this process, and the
-/// last one becomes the attempt's outcome.
+/// Runs one attempt of a Hangfire job. Hangfire's filters elect each state, as they would on its server. The states exist only in this
+/// process, and the last one becomes the attempt's outcome.
 /// </summary>
 internal sealed class JobAttempt : IJobCancellationToken, IDisposable
 {

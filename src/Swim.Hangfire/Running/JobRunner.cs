@@ -7,7 +7,10 @@ using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Running;
 
-/// <summary>Admits an attempt: it waits for the application's startup and a worker, and checks where the job came from.</summary>
+/// <summary>
+/// Prepares and runs an attempt of a Hangfire job. It waits for the application's startup and for a free worker, and verifies that the job
+/// came from a trusted caller.
+/// </summary>
 internal sealed class JobRunner(SwimStorage storage, Workers workers, StartupGate startup, ILoggerFactory loggers)
 {
     private static readonly TimeSpan OutageDelay = TimeSpan.FromSeconds(5);

@@ -1,8 +1,8 @@
 namespace Swim.Hangfire.Running;
 
 /// <summary>
-/// Keeps each server within its number of workers. The pools' slots normally do that already, so a job waits here only if the process has
-/// several servers and one of them has several queues.
+/// Keeps each <c>Serve</c> call (a server, in Hangfire's terms) within its number of workers. The pools' slots normally do that already, so
+/// a job waits here only if the process has several servers and one of them has several queues.
 /// </summary>
 internal sealed class Workers(IReadOnlyList<ServerSetup> servers)
 {

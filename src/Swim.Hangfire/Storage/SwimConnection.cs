@@ -13,7 +13,7 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
 {
     public const string RecurringSet = "recurring-jobs", RetrySet = "retries", RecurringPrefix = "recurring-job:";
 
-    /// <summary>The parameter in which Hangfire lists a job's continuations. Links take its place.</summary>
+    /// <summary>The parameter in which Hangfire lists a job's continuations. The adapter uses link tasks instead.</summary>
     public const string ContinuationsParameter = "Continuations";
 
     private const string JobLockPrefix = "job:", JobLockSuffix = ":state-lock", RecurringLockPrefix = $"lock:{RecurringPrefix}";
@@ -28,7 +28,9 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
     /// <summary>Gets or sets the ID of the next job that is created. By default, the ID is random.</summary>
     public string? NextId { get; set; }
 
-    /// <summary>Gets or sets what takes any lock other than Hangfire's own. It returns null if there is nothing to release.</summary>
+    /// <summary>
+    /// Gets or sets the function that takes any lock other than Hangfire's own. It returns null if there is nothing to release.
+    /// </summary>
     public Func<string, TimeSpan, IDisposable?>? Lock { get; set; }
 
     /// <summary>Gets or sets whether a job that this connection has stored is on only one disk so far.</summary>

@@ -4,7 +4,10 @@ using Swim.Hangfire.Jobs;
 
 namespace Swim.Hangfire.Storage;
 
-/// <summary>Explains the operations of a connection that serve only Hangfire's own server, or data that extensions keep.</summary>
+/// <summary>
+/// The base class of <c>SwimConnection</c>. It rejects, with an explanation, the operations that only Hangfire's own server or its
+/// extensions use.
+/// </summary>
 internal abstract class UnsupportedConnection : JobStorageConnection
 {
     public override IFetchedJob FetchNextJob(string[] queues, CancellationToken cancellationToken) => throw SwimStorage.NoServers();

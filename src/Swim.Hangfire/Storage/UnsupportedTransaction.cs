@@ -3,7 +3,10 @@ using Swim.Hangfire.Jobs;
 
 namespace Swim.Hangfire.Storage;
 
-/// <summary>Ignores the writes with which Hangfire maintains its indexes, statistics and expiry, and rejects those of extensions.</summary>
+/// <summary>
+/// The base class of <c>SwimTransaction</c>. It ignores the writes with which Hangfire maintains its indexes, statistics and expiry, and
+/// rejects the writes of extensions.
+/// </summary>
 internal abstract class UnsupportedTransaction : JobStorageTransaction
 {
     private static readonly string[] OwnSets = ["schedule", "awaiting", SwimConnection.RetrySet, SwimConnection.RecurringSet];

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swim.Node.Drawing;
 
-/// <summary>Lengths of time in words, such as "3 days".</summary>
+/// <summary>Formats durations in words, such as "3 days".</summary>
 internal static class DurationWords
 {
     private const long Second = 1_000;
@@ -10,7 +10,7 @@ internal static class DurationWords
     private static readonly (string Name, long Ms)[] Units =
         [("day", 86_400_000), ("hour", 3_600_000), ("minute", 60_000), ("second", Second), ("millisecond", 1)];
 
-    /// <summary>Leaves nothing out: "1 hour 30 minutes".</summary>
+    /// <summary>Formats a duration without rounding, such as "1 hour 30 minutes".</summary>
     public static string Exact(long milliseconds)
     {
         var (parts, left) = (new List<string>(), milliseconds);
@@ -23,7 +23,7 @@ internal static class DurationWords
         return parts.Count > 0 ? string.Join(' ', parts) : Count(0, "second");
     }
 
-    /// <summary>Rounds to the largest unit of which there are about two: "90 minutes", but "2 hours".</summary>
+    /// <summary>Rounds a duration to the largest unit of which it has at least about two: "90 minutes", but "2 hours".</summary>
     public static string Rough(long milliseconds)
     {
         var (name, ms) = Array.Find(Units, unit => unit.Ms == Second || milliseconds >= unit.Ms * 7 / 4);

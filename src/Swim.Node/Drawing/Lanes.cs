@@ -3,9 +3,11 @@ using Sugiyama;
 namespace Swim.Node.Drawing;
 
 /// <summary>
-/// Arrows cut into links from one step to the next. Where an arrow passes a step it gets a place of its own, so it crosses no box. Arrows
-/// from one box, or to one box, share these places. The first places are the boxes.
+/// Lays out a task graph in layers (the Sugiyama method), for the dashboard and <c>swim graph</c>. Each arrow is split into links between
+/// adjacent layers. Where an arrow crosses a layer, it gets a waypoint, so that it doesn't run through a box. Arrows from the same box, or
+/// to the same box, share waypoints.
 /// </summary>
+/// <remarks>A vertex is a box or a waypoint. Vertices are numbered with the boxes first.</remarks>
 internal sealed class Lanes
 {
     private const int AnyDepth = 16;
@@ -14,7 +16,9 @@ internal sealed class Lanes
     private readonly Steps _steps;
     private readonly Action? _onPassage;
 
-    /// <summary><paramref name="onPassage"/> is told of each place that an arrow takes, and may throw where they are too many.</summary>
+    /// <summary>
+    /// Splits the arrows into links. <paramref name="onPassage"/> is called for each new waypoint, and can throw to enforce a limit.
+    /// </summary>
     public Lanes(IReadOnlyList<IBox> boxes, Action? onPassage = null)
     {
         (_steps, _onPassage) = (new Steps(boxes), onPassage);
@@ -22,14 +26,14 @@ internal sealed class Lanes
         foreach (var (from, to) in _steps.Arrows) Add(from, to);
     }
 
-    /// <summary>By place.</summary>
+    /// <summary>The layer of each vertex.</summary>
     public List<int> StepOf { get; }
 
     public HashSet<(int From, int To)> Links { get; } = [];
 
     /// <summary>
-    /// Where each place begins across its step, from 0. The layout library orders and spaces each step. Its routes are not used, because
-    /// they run through boxes. Its time grows with the square of the number of places.
+    /// Returns the position of each vertex within its layer, starting at 0. The layout library orders and spaces the vertices, but its edge
+    /// routes aren't used, because they run through boxes. Its running time is quadratic in the number of vertices.
     /// </summary>
     public int[] Offsets(Func<int, int> breadthOf, int gap)
     {
@@ -55,6 +59,7 @@ internal sealed class Lanes
 
     private void Add(int from, int to)
     {
+        // The waypoints belong to the end that has more arrows, so that a fan-out or a fan-in is drawn as one bundle.
         var owner = _steps.Next[from].Count() >= _steps.Previous[to].Count() ? from : to;
         while (StepOf[from] + 1 < StepOf[to])
         {

@@ -2,7 +2,7 @@ using Swim.V1;
 
 namespace Swim.Node.Drawing;
 
-/// <summary>The words for the steps of a workflow method that the web page and the command share.</summary>
+/// <summary>Describes the steps of a workflow method, so that the dashboard and the CLI use the same wording.</summary>
 internal static class StepWords
 {
     public static string NameOf(StepDetails step) => NameOf(step.Name, step.ChildId);
@@ -11,10 +11,10 @@ internal static class StepWords
 
     public static string NameOf(UnreceivedEvent signal) => $"'{signal.Name}' with ID {signal.EventId}";
 
-    /// <summary>True if its child has tasks or steps that are worth a look of their own.</summary>
+    /// <summary>Returns true if the step's child workflow has tasks or steps of its own to show.</summary>
     public static bool HasParts(StepDetails step) => step.Kind is WorkflowStepKind.Flow or WorkflowStepKind.Method;
 
-    /// <summary>Returns what an open step waits for, or an empty text. <paramref name="time"/> writes a Unix time.</summary>
+    /// <summary>Returns what an open step is waiting for, or an empty string. <paramref name="time"/> formats a Unix time.</summary>
     public static string OutlookOf(StepDetails step, Func<long, string> time) => step.State switch
     {
         WorkflowStepState.Retrying => $"next attempt at {time(step.DueUnixMs)}",

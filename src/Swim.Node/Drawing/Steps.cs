@@ -1,16 +1,17 @@
 namespace Swim.Node.Drawing;
 
-/// <summary>Something in a drawing of tasks.</summary>
+/// <summary>A box in a task graph, which represents a task or a group of tasks.</summary>
 internal interface IBox
 {
     string Id { get; }
 
-    /// <summary>The IDs of the boxes beside it that it waits for.</summary>
+    /// <summary>The IDs of the sibling boxes that this box depends on.</summary>
     IReadOnlyList<string> After { get; }
 }
 
 /// <summary>
-/// The arrows between boxes that lie side by side, and the step of each box: the longest chain that leads to it, from 0.
+/// Computes the arrows between sibling boxes of a task graph, and the layer of each box. A box's layer is the length of the longest
+/// dependency chain that leads to it, so boxes without dependencies are in layer 0. Boxes are identified by their index.
 /// </summary>
 internal sealed class Steps
 {

@@ -2,10 +2,16 @@ using Swim.Core.Workflows;
 
 namespace Swim.Node.Drawing;
 
-/// <summary>The tasks of a run as its author wrote them, without the <see cref="AddedTasks"/>.</summary>
+/// <summary>
+/// Reduces a run's tasks to those that its author wrote, for display. It hides the helper tasks that the client generates, which
+/// <see cref="AddedTasks"/> recognizes.
+/// </summary>
 internal static class WrittenSteps
 {
-    /// <summary>A step that waited for an added task waits for the steps before that. An added task that has failed stays.</summary>
+    /// <summary>
+    /// Returns the authored tasks. A task that depends on a hidden task takes over that task's dependencies. A generated task that has
+    /// failed stays visible.
+    /// </summary>
     public static IReadOnlyList<V1.Task> Of(IReadOnlyList<V1.Task> tasks)
     {
         var hidden = AddedTasks.Among(tasks, static task => (task.Id, task.Tool)).Select(at => tasks[at])
@@ -13,7 +19,7 @@ internal static class WrittenSteps
         if (hidden.Count == 0) return tasks;
         var (steps, before) = (new List<V1.Task>(), new Dictionary<string, string[]>(StringComparer.Ordinal));
         var byId = tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal);
-        // A flow has each task behind those that it waits for, so one pass is enough.
+        // A flow lists each task after its dependencies, so one pass is enough.
         foreach (var task in tasks)
         {
             string[] awaited = [.. NearestOf(task, byId).SelectMany(id => before.GetValueOrDefault(id) ?? [id]).Distinct()];
@@ -24,7 +30,8 @@ internal static class WrittenSteps
         return steps;
     }
 
-    // A value that is carried past a step adds a dependency, whose arrow would look like a way around that step.
+    // Omits dependencies that another dependency already implies. Passing a value past a step adds such a dependency, and its arrow would
+    // look like a path around that step.
     private static IEnumerable<string> NearestOf(V1.Task task, Dictionary<string, V1.Task> byId) => task.DependsOn.Count < 2
         ? task.DependsOn
         : task.DependsOn.Except(task.DependsOn.SelectMany(id => byId.GetValueOrDefault(id)?.DependsOn ?? []));

@@ -2,9 +2,14 @@ using Swim.Node.Transport;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>The body of an answer, which fails once a message in it is too large. The SDK would collect one of any size.</summary>
-/// <param name="inner">The body.</param>
-/// <param name="hasEvents">True for server-sent events, of which each is a message and ends with an empty line.</param>
+/// <summary>
+/// Wraps the HTTP response body of a Model Context Protocol (MCP) server, and throws as soon as one message exceeds the size limit. The MCP
+/// SDK would otherwise buffer a message of any size.
+/// </summary>
+/// <param name="inner">The response body.</param>
+/// <param name="hasEvents">
+/// True if the body consists of server-sent events. Each event is then a separate message, and ends with an empty line.
+/// </param>
 internal sealed class McpBodyStream(Stream inner, bool hasEvents) : WatchedStream(inner)
 {
     private int _bytes;

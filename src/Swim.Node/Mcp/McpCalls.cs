@@ -9,7 +9,10 @@ using Swim.Client.Handlers;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>Runs attempts as calls of tools, on one connection.</summary>
+/// <summary>
+/// Runs task attempts as tool calls on one connection to a Model Context Protocol (MCP) server. It forwards the server's progress
+/// notifications, and reports when a call finds the connection broken.
+/// </summary>
 internal sealed partial class McpCalls
 {
     private readonly ConcurrentDictionary<string, Call> _running = new();
@@ -24,19 +27,21 @@ internal sealed partial class McpCalls
         link.ForEachSession(client => client.RegisterNotificationHandler(NotificationMethods.ProgressNotification, OnProgress));
     }
 
-    /// <summary>Ends when a call has found that the connection is gone.</summary>
+    /// <summary>Completes with the exception when a call finds that the connection is lost.</summary>
     public Task<Exception> Broken => _broken.Task;
 
-    /// <summary>Ends when the calls that run now have ended.</summary>
+    /// <summary>Returns a task that completes when the currently running calls have finished.</summary>
     public Task EndedAsync() => Task.WhenAll(_running.Values.Select(static call => call.Ended.Task));
 
-    /// <summary>Fails the call whose answer was too large to be read, if <paramref name="edges"/> of that name one.</summary>
+    /// <summary>
+    /// Fails the call for which the response was too large to read, if <paramref name="edges"/> of the message contains its request ID.
+    /// </summary>
     public void OnCut(string edges)
     {
         if (_running.TryGetValue(CallId().Match(edges).Groups[1].Value, out var call)) _ = call.TooLarge.CancelAsync();
     }
 
-    /// <summary>Gives the message that ends the attempt, whatever happens.</summary>
+    /// <summary>Runs an attempt, and returns the message that reports its result. Failures are returned instead of thrown.</summary>
     public async Task<V1.WorkerMessage> RunAsync(V1.Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
         var id = $"call-{Interlocked.Increment(ref _lastNumber)}";
@@ -48,7 +53,7 @@ internal sealed partial class McpCalls
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // The SDK passes on whatever its transports and its serializer throw.
+            // The SDK can throw any exception of its transports and its serializer.
             return await EndOfAsync(call.TooLarge.IsCancellationRequested ? new McpTooLargeException() : fault, stop).ConfigureAwait(false);
         }
         finally
@@ -76,7 +81,8 @@ internal sealed partial class McpCalls
         }
         catch (McpProtocolException refusal) when (refusal.ErrorCode == McpErrorCode.HeaderMismatch)
         {
-            // The tool has not run. It may want other arguments in headers than the last list said.
+            // The tool hasn't run. Since the last tool list, it may have changed which arguments it expects as HTTP headers, so refresh the
+            // list and retry.
             await _tools.ReadAsync(cancel).ConfigureAwait(false);
             return await _link.AskAsync(() => RequestOf(id, task), cancel).ConfigureAwait(false);
         }
@@ -89,7 +95,8 @@ internal sealed partial class McpCalls
     {
         if (stop.IsCancellationRequested) return new V1.WorkerMessage { Stopped = true };
         if (!IsLoss(fault)) return McpResult.Of(fault);
-        // The attempt reports nothing, and is lost with its worker. So a call that crashes its server each time is POISONED.
+        // The attempt reports no result, and waits until its worker is removed. It then counts as lost, so a call that crashes its server
+        // every time eventually fails as POISONED.
         _broken.TrySetResult(fault);
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new V1.WorkerMessage { Stopped = true };
@@ -110,7 +117,7 @@ internal sealed partial class McpCalls
     {
         public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // Never disposed: it has no timer.
+        // This source has no timer, so it doesn't need to be disposed.
         public CancellationTokenSource TooLarge { get; } = new();
     }
 }

@@ -8,14 +8,16 @@ using Swim.Node.Workers;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>One connection to an MCP server, with the process or the HTTP client behind it.</summary>
+/// <summary>
+/// One connection to a Model Context Protocol (MCP) server. It owns the child process or the HTTP client behind the connection.
+/// </summary>
 internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAsyncDisposable
 {
-    // Some tools show their environment to whoever calls them, so a server gets no others unless its entry names them.
+    // Some tools reveal their environment to the caller, so a server inherits only these variables unless its configuration names others.
     private static readonly HashSet<string> Inherited =
         new(["PATH", .. ProgramSearch.UserVariables, "LANG", "TZ", "TMPDIR", "DOTNET_ROOT"], ProgramSearch.VariableNames);
 
-    // npx and uvx download the server first.
+    // The timeout is long, because npx and uvx download the server before they start it.
     private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(1);
@@ -25,13 +27,15 @@ internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAs
     private HttpClient? _http;
     private McpLink? _link;
 
-    /// <summary>Told the start and the end of a message of a program that was too large to be read.</summary>
+    /// <summary>Raised with the start and the end of a message from the server's process that was too large to read.</summary>
     public event Action<string>? Cut;
 
-    /// <summary>What is left of the pause that the server asked for, if it did.</summary>
+    /// <summary>The remaining part of the delay that the server requested with Retry-After, or zero.</summary>
     public TimeSpan Pause => _handler?.Pause ?? TimeSpan.Zero;
 
-    /// <summary>Starts or reaches the server. For <paramref name="skipsDiscovery"/> see <see cref="NoDiscoveryTransport"/>.</summary>
+    /// <summary>
+    /// Starts the server's process or connects to its URL. For <paramref name="skipsDiscovery"/>, see <see cref="NoDiscoveryTransport"/>.
+    /// </summary>
     public async Task<McpLink> OpenAsync(bool skipsDiscovery, CancellationToken cancel)
     {
         var transport = server.Program is { } program ? Start(program, skipsDiscovery) : Reach(server.Url!);
@@ -46,7 +50,9 @@ internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAs
         }
     }
 
-    /// <summary>Why it failed. The end of a process says more than the broken pipe.</summary>
+    /// <summary>
+    /// Describes why the connection failed. If the process has exited, its exit status is more informative than the broken pipe.
+    /// </summary>
     public async Task<string> ExplainAsync(Exception fault) =>
         _child is not null && await _child.EndsWithinAsync(ClosePatience).ConfigureAwait(false)
             ? await _child.Ended.ConfigureAwait(false)
@@ -59,7 +65,7 @@ internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAs
         _http?.Dispose();
     }
 
-    // In the order that the protocol asks for.
+    // The protocol prescribes this order: close the input, then terminate the process, and finally kill it.
     private static async Task StopAsync(ChildProcess child)
     {
         await child.Input.DisposeAsync().ConfigureAwait(false);
@@ -77,7 +83,7 @@ internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAs
 
     private HttpClientTransport Reach(Uri url)
     {
-        // A redirect would take the headers to another host. How long a call may take, its task says.
+        // A redirect would send the configured headers to another host. The client has no timeout, because each task has its own.
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !url.IsLoopback, ConnectTimeout = ConnectPatience };
         _handler = new McpHttpHandler(handler);
         _http = new HttpClient(_handler) { Timeout = Timeout.InfiniteTimeSpan };

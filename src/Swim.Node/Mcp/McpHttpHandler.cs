@@ -8,14 +8,17 @@ using Swim.Node.Transport;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>Stands between the SDK and an HTTP server: bounds what is read, and keeps what a refusal says.</summary>
+/// <summary>
+/// An HTTP handler between the Model Context Protocol (MCP) SDK and a server. It limits the size of responses, and preserves the details of
+/// error responses that the SDK would discard.
+/// </summary>
 internal sealed class McpHttpHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
     private const string SessionHeader = "Mcp-Session-Id";
 
     private long _pauseEndsMs;
 
-    /// <summary>What is left of the last pause that the server asked for.</summary>
+    /// <summary>The remaining part of the last delay that the server requested with Retry-After.</summary>
     public TimeSpan Pause => TimeSpan.FromMilliseconds(Math.Max(0, Volatile.Read(ref _pauseEndsMs) - Environment.TickCount64));
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -46,12 +49,13 @@ internal sealed class McpHttpHandler(HttpMessageHandler inner) : DelegatingHandl
     private static bool IsAboutArguments(byte[] body) => CanonicalJson.TryRead(body, out var answer)
         && answer is JsonObject fields && fields["error"] is JsonObject error && $"{error["code"]}" == $"{(int)McpErrorCode.InvalidParams}";
 
-    // After a 404 the SDK would end all other calls too, even those that the server is about to refuse in the same way.
+    // Throws McpRefusal if the response has a Retry-After header or may mean an expired session. The SDK must not see such a 404, because
+    // it would abort all other calls too, including calls that could be retried in a new session.
     private async Task JudgeAsync(HttpRequestMessage request, HttpResponseMessage response, CancellationToken cancel)
     {
         var (status, pause) = (response.StatusCode, RetryAfter.Of(response));
         if (pause is { } asked) Volatile.Write(ref _pauseEndsMs, Environment.TickCount64 + (long)asked.TotalMilliseconds);
-        // The specification says 404 for an unknown session, and its reference server 400.
+        // The specification requires 404 for an unknown session, but its reference server returns 400.
         var doubtsSession = request.Headers.Contains(SessionHeader) && status is HttpStatusCode.NotFound or HttpStatusCode.BadRequest;
         if (!doubtsSession && (pause is null || status == HttpStatusCode.BadRequest)) return;
         var body = await response.Content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false);

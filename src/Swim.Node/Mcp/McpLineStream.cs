@@ -4,15 +4,16 @@ using Swim.Node.Transport;
 namespace Swim.Node.Mcp;
 
 /// <summary>
-/// Messages on standard input or output, one a line. The SDK would collect a line of any length. A longer one is cut, so the SDK
-/// drops it as malformed, and the lines after it still arrive.
+/// Limits the size of Model Context Protocol (MCP) messages on a pipe, where each line is one message. The MCP SDK would otherwise buffer a
+/// line of any length. A line that is too long is truncated, so the SDK drops it as malformed, and later lines still arrive.
 /// </summary>
 /// <param name="inner">The pipe.</param>
-/// <param name="onCut">Gets the start and the end of a line that was cut, one of which has the ID of its message.</param>
+/// <param name="onCut">Receives the start and the end of a truncated line, one of which contains the message's ID.</param>
 internal sealed class McpLineStream(Stream inner, Action<string> onCut) : WatchedStream(inner)
 {
     private const int EdgeBytes = 128;
 
+    // The first bytes of the current line, and a ring buffer with its last bytes.
     private readonly byte[] _start = new byte[EdgeBytes], _end = new byte[EdgeBytes];
     private long _length;
 

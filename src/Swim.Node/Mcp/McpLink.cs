@@ -5,10 +5,11 @@ using ModelContextProtocol.Protocol;
 namespace Swim.Node.Mcp;
 
 /// <summary>
-/// Sends requests to a server, in a new session where the server has forgotten the old one. Calls that run in the old one go on.
+/// Sends requests to a Model Context Protocol (MCP) server, and opens a new session if the server no longer knows the current session.
+/// Calls that are still running in the old session continue.
 /// </summary>
-/// <param name="first">The first session.</param>
-/// <param name="connect">Opens another.</param>
+/// <param name="first">The client of the first session.</param>
+/// <param name="connect">Opens a new session.</param>
 internal sealed class McpLink(McpClient first, Func<Task<McpClient>> connect) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
@@ -17,10 +18,10 @@ internal sealed class McpLink(McpClient first, Func<Task<McpClient>> connect) : 
     private Task? _renewal;
     private bool _isDisposed;
 
-    /// <summary>That of the present session.</summary>
+    /// <summary>The client of the current session.</summary>
     public McpClient Client => Volatile.Read(ref _session).Client;
 
-    /// <summary>Runs <paramref name="prepare"/> for the present session, and for each later one before its first request.</summary>
+    /// <summary>Runs <paramref name="prepare"/> for the current session, and for each later session before its first request.</summary>
     public void ForEachSession(Action<McpClient> prepare)
     {
         lock (_lock)
@@ -30,7 +31,7 @@ internal sealed class McpLink(McpClient first, Func<Task<McpClient>> connect) : 
         }
     }
 
-    /// <summary>Ends when the server has closed the present session.</summary>
+    /// <summary>Completes when the server closes the current session. A session that was replaced doesn't count.</summary>
     public async Task ClosedAsync()
     {
         for (McpClient? watched = null; watched != Client;)
@@ -40,7 +41,9 @@ internal sealed class McpLink(McpClient first, Func<Task<McpClient>> connect) : 
         }
     }
 
-    /// <summary>The result of a request, which is made anew for each time that it is sent.</summary>
+    /// <summary>
+    /// Sends a request and returns its result. If the session has expired, creates the request again and retries once in a new session.
+    /// </summary>
     public async Task<JsonNode?> AskAsync(Func<JsonRpcRequest> request, CancellationToken cancel)
     {
         for (var isFirst = true; ; isFirst = false)
@@ -72,7 +75,7 @@ internal sealed class McpLink(McpClient first, Func<Task<McpClient>> connect) : 
         lock (_lock) return _isDisposed ? throw new IOException("The connection has ended.") : _session.Enter();
     }
 
-    // All requests that were refused in one session wait for the same new one.
+    // All requests that were rejected in one session wait for the same new session.
     private Task RenewOnceAsync(McpSession refused)
     {
         lock (_lock)
@@ -94,6 +97,7 @@ internal sealed class McpLink(McpClient first, Func<Task<McpClient>> connect) : 
             }
         }
 
+        // Releases the old session after the swap, or the new session if this object was disposed in the meantime.
         _ = spare.LeaveAsync();
     }
 }

@@ -8,7 +8,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>The tools of a server as the pool of a worker. A tool beyond the limits of a hello does not keep the others out.</summary>
+/// <summary>
+/// Converts the tools of a Model Context Protocol (MCP) server to the pool that a worker announces to its node. A tool that exceeds the
+/// limits of that announcement is omitted or loses its schema, without affecting the other tools.
+/// </summary>
 internal sealed class McpOffer
 {
     private int _room = HelloRules.SchemasLengthMax;
@@ -25,9 +28,10 @@ internal sealed class McpOffer
 
     public V1.WorkerPool Pool { get; }
 
+    /// <summary>The tools that were omitted or lost their schema, each with the reason.</summary>
     public List<(string Tool, string Problem)> Problems { get; } = [];
 
-    // Every member is sent the schemas, and most of their size is text for people.
+    // The schemas are sent to every member, and descriptions make up most of their size.
     private static JsonNode? WithoutProse(JsonNode? schema) => schema switch
     {
         JsonArray items => new JsonArray([.. items.Select(WithoutProse)]),

@@ -8,24 +8,33 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>Keeps one MCP server connected, and serves its tools as the pool <c>mcp/NAME</c>.</summary>
+/// <summary>
+/// Keeps one Model Context Protocol (MCP) server connected, and serves its tools as the worker pool <c>mcp/NAME</c>. It reconnects with a
+/// backoff, and replaces its worker whenever the server's tool list changes.
+/// </summary>
 internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog log, PoolMetrics metrics)
 {
     private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(10);
 
-    // One for the present list of tools. The others finish calls that began under an earlier list.
+    // The last worker serves the current tool list. The others are finishing calls that started under an earlier list.
     private readonly List<McpWorker> _workers = [];
+
+    // The pool that was last announced, or null if the current connection hasn't listed its tools yet.
     private V1.WorkerPool? _offered;
+
+    // True while the tools are unavailable because the server rejected the list request.
     private bool _isWithdrawn;
     private List<(string Tool, string Problem)> _told = [];
 
-    /// <summary>Until it is cancelled.</summary>
+    /// <summary>Serves the pool until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         metrics.AddServer(server.Name);
         var pause = new RestartPause();
+
+        // If a connection fails before it lists any tools, the next attempt uses the other kind of handshake.
         for (var skipsDiscovery = false; ; skipsDiscovery ^= _offered is null)
         {
             _offered = null;
@@ -48,12 +57,12 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
         }
         catch (Exception fault) when (!stopping.IsCancellationRequested)
         {
-            // Whatever a server does ends its connection, never the node.
+            // A misbehaving server must only end its own connection, and never the node.
             log.Unavailable(server.Name, AttemptOutbox.Cut(await connection.ExplainAsync(fault).ConfigureAwait(false)));
         }
     }
 
-    // Ends by throwing why.
+    // Serves the tools until the connection ends, and then throws the reason.
     private async Task ServeAsync(McpConnection connection, McpLink link, CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
@@ -75,13 +84,14 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
         {
             var end = await calls.RunAsync(task, outbox, stop).ConfigureAwait(false);
             metrics.Called(server.Name, KindOf(end));
-            // The server may hang, or have lost the tool.
+            // The server may be hanging, or may no longer have the tool, so its list is refreshed early.
             if (!end.HasOutputJson && end.Failure?.Code != McpResult.ToolError) tools.AskSoon();
             return end;
         }
     }
 
-    // Behind a proxy, a status is all that is seen of a server that is down: new tasks wait then, in place of failing one by one.
+    // Behind a proxy, a server that is down shows only as an HTTP error status. Its tools are then withdrawn, so that new tasks wait
+    // instead of failing one by one.
     private void OnListRefused(Exception refusal)
     {
         log.ListRefused(server.Name, AttemptOutbox.Cut(refusal.Message));

@@ -2,12 +2,15 @@ using System.Net;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>An HTTP server has refused a request, and said more than the SDK's own exceptions keep. No tool has run for it.</summary>
+/// <summary>
+/// Thrown when a Model Context Protocol (MCP) server rejects an HTTP request, with details that the SDK's own exceptions don't preserve. No
+/// tool has run for the request.
+/// </summary>
 internal sealed class McpRefusal(HttpStatusCode status, string message) : HttpRequestException(message, null, status)
 {
-    /// <summary>The pause that the server asks for; zero if it names none.</summary>
+    /// <summary>The delay that the server requested, or zero if it requested none.</summary>
     public TimeSpan RetryAfter { get; init; }
 
-    /// <summary>True where the server may have forgotten the session that the request named, as after a restart.</summary>
+    /// <summary>True if the server may no longer know the request's session, such as after a restart.</summary>
     public bool DoubtsSession { get; init; }
 }

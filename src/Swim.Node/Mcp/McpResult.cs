@@ -9,17 +9,20 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>Turns the answer to a call of a tool into the end of its attempt.</summary>
+/// <summary>Converts the response to a Model Context Protocol (MCP) tool call, or its exception, to the result of a task attempt.</summary>
 internal static class McpResult
 {
-    /// <summary>The tool ran, and says that it failed.</summary>
+    /// <summary>The error code for a tool that ran and reported a failure.</summary>
     public const string ToolError = "MCP_TOOL_ERROR";
 
     private const string OtherError = "MCP_ERROR";
 
     private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The output has the same three members for every tool, so no reference to one of them can fail.</summary>
+    /// <summary>
+    /// Converts a tool's response. The output always has the members <c>text</c>, <c>json</c> and <c>content</c>, so a reference to one of
+    /// them can't fail.
+    /// </summary>
     public static V1.WorkerMessage Of(JsonNode? result)
     {
         if (result?["resultType"] is { } type && $"{type}" != "complete")

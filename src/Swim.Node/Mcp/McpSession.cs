@@ -4,32 +4,38 @@ using ModelContextProtocol.Protocol;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>One client of the SDK. It is closed when it has been replaced and its last request has ended.</summary>
+/// <summary>
+/// A reference-counted session with a Model Context Protocol (MCP) server. The SDK's client is closed once the session has been replaced
+/// and its last request has finished.
+/// </summary>
 internal sealed class McpSession(McpClient client)
 {
     private static readonly TimeSpan CancelPatience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(1);
 
-    // The connection is the first user.
+    // The connection holds the first reference.
     private int _users = 1;
 
     public McpClient Client => client;
 
-    /// <summary>To be followed by <see cref="LeaveAsync"/>.</summary>
+    /// <summary>Adds a reference, which must be released with <see cref="LeaveAsync"/>.</summary>
     public McpSession Enter()
     {
         Interlocked.Increment(ref _users);
         return this;
     }
 
-    /// <summary>Never fails: a server need not take part in the end of a session.</summary>
+    /// <summary>
+    /// Releases a reference, and closes the session if it was the last. This never throws, because a server doesn't have to cooperate in
+    /// closing a session.
+    /// </summary>
     public async Task LeaveAsync()
     {
         if (Interlocked.Decrement(ref _users) > 0) return;
         await client.DisposeAsync().AsTask().WaitAsync(ClosePatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>The result of a request. The server is told when a call is cancelled.</summary>
+    /// <summary>Sends a request and returns its result. If a tool call is cancelled, the server is notified.</summary>
     public async Task<JsonNode?> AskAsync(JsonRpcRequest request, CancellationToken cancel)
     {
         try
@@ -43,7 +49,7 @@ internal sealed class McpSession(McpClient client)
         }
     }
 
-    // The SDK does not send this while an HTTP request is open. A server ignores a second one.
+    // The SDK doesn't send this notification while an HTTP request is open. If it does send it, the server ignores the duplicate.
     private async Task CancelAsync(RequestId id)
     {
         using var limit = new CancellationTokenSource(CancelPatience);

@@ -1,8 +1,14 @@
 namespace Swim.Node.Mcp;
 
-/// <summary>A server has sent more than is read. Not an <see cref="IOException"/>: the connection is as good as before.</summary>
+/// <summary>
+/// Thrown when a message from a Model Context Protocol (MCP) server exceeds the size limit. It isn't an <see cref="IOException"/>, because
+/// the connection is still usable.
+/// </summary>
 internal sealed class McpTooLargeException() : Exception($"The server's answer has more than {BytesMax} bytes. Ask for less.")
 {
-    /// <summary>Bytes of one message, and of all pages of a list. Room for the largest output, twice and with JSON's escapes.</summary>
+    /// <summary>
+    /// The limit for one message, and for all pages of a tool list together. It allows for the largest task output twice over, including
+    /// JSON escapes.
+    /// </summary>
     public const int BytesMax = 32 << 20;
 }

@@ -8,11 +8,14 @@ using Swim.Core.Pools.Elastic;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>Follows which tools a server has. Asking for them is also the health check: newer protocol versions have no ping.</summary>
-/// <param name="link">To the server.</param>
+/// <summary>
+/// Keeps the tool list of a Model Context Protocol (MCP) server up to date, by polling and by listening for change notifications.
+/// Requesting the list also serves as the health check, because newer protocol versions have no ping.
+/// </summary>
+/// <param name="link">The connection to the server.</param>
 /// <param name="reader">Reads the list once.</param>
-/// <param name="calls">The calls that run meanwhile.</param>
-/// <param name="askedPause">What is left of the pause that the server asked for.</param>
+/// <param name="calls">The tool calls that run on the same connection.</param>
+/// <param name="askedPause">Returns the remaining part of the delay that the server requested with Retry-After.</param>
 internal sealed class McpToolList(McpLink link, McpToolReader reader, McpCalls calls, Func<TimeSpan> askedPause)
 {
     private const string SubscriptionsSince = "2026-07-28";
@@ -26,8 +29,9 @@ internal sealed class McpToolList(McpLink link, McpToolReader reader, McpCalls c
     public void AskSoon() => _due.Writer.TryWrite(true);
 
     /// <summary>
-    /// Gives the list again and again, changed or not. Ends only by an exception. A server that has given a list once and then answers
-    /// with an error is still there, and so are the calls that it runs: that goes to <paramref name="onRefused"/>.
+    /// Passes the list to <c>onList</c> after every refresh, whether or not it has changed. This method ends only by throwing. If a later
+    /// refresh gets an error response, the server and its running calls are still alive, so the error goes to <paramref name="onRefused"/>
+    /// and the refresh is retried.
     /// </summary>
     public async Task FollowAsync(Func<McpTools, Task> onList, Action<Exception> onRefused, CancellationToken cancel)
     {
@@ -62,7 +66,8 @@ internal sealed class McpToolList(McpLink link, McpToolReader reader, McpCalls c
         return task.IsCompleted;
     }
 
-    // A server with one thread answers nothing during a call. Each call has its own timeout.
+    // A single-threaded server can't respond during a tool call, so the timeout restarts once the running calls have finished. Those calls
+    // have their own timeouts.
     private async Task<McpTools> ListAsync(TimeSpan patience, CancellationToken cancel)
     {
         var listing = reader.ReadAsync(cancel);
@@ -79,11 +84,11 @@ internal sealed class McpToolList(McpLink link, McpToolReader reader, McpCalls c
             AskSoon();
             return ValueTask.CompletedTask;
         });
-        // A server that has forgotten its sessions may be a new version.
+        // A server that has lost its sessions may have been upgraded.
         if (client != link.Client) AskSoon();
         if (string.CompareOrdinal(client.NegotiatedProtocolVersion, SubscriptionsSince) < 0) return;
         if (client.ServerCapabilities.Tools is not { ListChanged: true }) return;
-        // If this request fails, changes are still found once in each period.
+        // If this request fails, polling still detects changes.
         var wanted = new JsonObject { ["notifications"] = new JsonObject { ["toolsListChanged"] = true } };
         _ = client.SendRequestAsync(new JsonRpcRequest { Method = RequestMethods.SubscriptionsListen, Params = wanted }, cancel);
     }

@@ -9,12 +9,15 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>The tools of a server that can be called, and the names of those that cannot, each with its problem.</summary>
+/// <summary>
+/// The result of listing an MCP server's tools: the usable tools, and the names of the unusable tools with the reason for each.
+/// </summary>
 internal sealed record McpTools(List<Tool> Usable, List<(string Tool, string Problem)> Problems);
 
 /// <summary>
-/// Reads the list of tools as JSON, so that one malformed tool does not keep the others out. The SDK is told of each, because it
-/// copies some arguments into headers. Its own way to list tools forgets all of them first, and calls fail meanwhile.
+/// Reads the tool list of a Model Context Protocol (MCP) server as raw JSON, so that one malformed tool doesn't exclude the others. Each
+/// tool is registered with the SDK, which copies some arguments into HTTP headers. The SDK's own list method isn't used, because it clears
+/// all registered tools first, which makes concurrent calls fail.
 /// </summary>
 internal sealed class McpToolReader
 {

@@ -6,7 +6,10 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Mcp;
 
-/// <summary>A worker in the node's process that serves one list of tools.</summary>
+/// <summary>
+/// An in-process worker that serves one version of a Model Context Protocol (MCP) server's tool list. It connects to its own node as any
+/// worker does, and reconnects until it is disposed.
+/// </summary>
 internal sealed class McpWorker : IAsyncDisposable
 {
     private static readonly TimeSpan ReconnectPause = TimeSpan.FromMilliseconds(200);
@@ -27,7 +30,7 @@ internal sealed class McpWorker : IAsyncDisposable
 
     public WorkerState State { get; }
 
-    /// <summary>Attempts that still run are lost.</summary>
+    /// <summary>Disconnects the worker. Attempts that are still running count as lost.</summary>
     public async ValueTask DisposeAsync()
     {
         await _over.CancelAsync().ConfigureAwait(false);
@@ -37,7 +40,8 @@ internal sealed class McpWorker : IAsyncDisposable
         _over.Dispose();
     }
 
-    // A node refuses workers until it has joined, and beyond its limits.
+    // A node rejects workers before it has joined its cluster, and when it is at its limits. Only the latter is reported, at exponentially
+    // growing intervals.
     private async Task ServeAsync(Action<string> onRefused)
     {
         var service = new WorkersService(_parts);
@@ -51,7 +55,7 @@ internal sealed class McpWorker : IAsyncDisposable
         }
     }
 
-    // Whatever ends one connection, the next is tried: else the server would look connected and get no task.
+    // Every exception leads to a reconnect. Otherwise, the server would appear connected but get no tasks.
     private async Task<string> ServeOnceAsync(WorkersService service)
     {
         try

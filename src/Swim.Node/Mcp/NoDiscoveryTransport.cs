@@ -6,8 +6,9 @@ using ModelContextProtocol.Protocol;
 namespace Swim.Node.Mcp;
 
 /// <summary>
-/// Keeps <c>server/discover</c> from a server that exits unless its first request is <c>initialize</c>. The SDK omits that request only
-/// for a fixed protocol version, and the server's version is not known.
+/// A Model Context Protocol (MCP) transport that answers <c>server/discover</c> locally with "method not found". Some servers exit unless
+/// their first request is <c>initialize</c>. The SDK omits discovery only if it is given a fixed protocol version, and the server's version
+/// isn't known.
 /// </summary>
 internal sealed class NoDiscoveryTransport(IClientTransport inner) : IClientTransport
 {

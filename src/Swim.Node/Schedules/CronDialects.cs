@@ -3,7 +3,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Node.Schedules;
 
-/// <summary>Finds cron expressions that were probably written for another scheduler, where they mean something else.</summary>
+/// <summary>
+/// Detects cron expressions that were probably written for another scheduler (Quartz.NET, Hangfire, AWS or Kubernetes), where they mean
+/// something else. It produces the warnings and error messages that tell the user what to write instead.
+/// </summary>
 internal static partial class CronDialects
 {
     private const string OfAws = "On AWS the minutes come first and the year last. Here the first of six fields is the seconds";
@@ -11,13 +14,13 @@ internal static partial class CronDialects
     private const string UseQuartz = "set Dialect = CronDialect.Quartz, or start the expression with 'quartz:'";
     private const string UseHangfire = "set Dialect = CronDialect.Hangfire, or start the expression with 'hangfire:'";
 
-    // What Hangfire's Cron.Never() returns.
+    // This is the expression that Hangfire's Cron.Never() returns.
     private const string HangfireNever = ScheduleSyntax.Hangfire + ": 0 0 31 2 *";
 
-    // Quartz and AWS count these from 1.
+    // Quartz and AWS number these days from 1.
     private static readonly string[] Weekdays = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
-    /// <summary>For an expression that can be read. It keeps its meaning all the same.</summary>
+    /// <summary>Returns warnings for a valid expression. The warnings don't change how the expression is interpreted.</summary>
     public static IEnumerable<string> WarningsOf(string cron, bool hasNextTick = true)
     {
         var (dialect, expression) = ScheduleSyntax.Split(cron);
@@ -50,7 +53,7 @@ internal static partial class CronDialects
             : AwsAdvice(fields) ?? $"{fault} Write minute, hour, day, month and weekday, such as \"0 2 * * *\".";
     }
 
-    // On AWS either the day or the weekday is a question mark. Those are the third and the fifth field.
+    // On AWS, either the day or the weekday is a question mark, and those are the third and the fifth field.
     private static string? AwsAdvice(string[] fields) => fields is [_, _, "?", not "?", _, not "?"] or [_, _, _, not "?", "?", not "?"]
         ? $"{OfAws}. For the meaning on AWS write \"{string.Join(' ', fields[..4])} {WithNames(fields[4]) ?? fields[4]}\"."
         : null;
@@ -96,13 +99,14 @@ internal static partial class CronDialects
     private static string? DaysOf(string weekday) =>
         CronPattern.Read($"0 0 * * {weekday}", out _)?.Spelled.FirstOrDefault() is { } fields ? CronWords.DaysOf(fields) : null;
 
-    // The weekdays that Quartz and AWS mean, by name. Null where the field has no number of theirs.
+    // Rewrites weekday numbers as the names that they mean in Quartz and on AWS. Returns null if the field has no numbers, or has a number
+    // outside 1 to 7.
     private static string? WithNames(string field)
     {
         var numbers = WeekdayNumber().Matches(field);
         if (numbers.Count == 0 || numbers.Any(static number => number.Value is not [>= '1' and <= '7'])) return null;
 
-        // Their week ends with Saturday, and so does a step without an end.
+        // Their week ends on Saturday, so an open-ended step must end there too.
         var closed = OpenStep().Replace(field, "$1-7");
         return WeekdayNumber().Replace(closed, static number => Weekdays[number.Value[0] - '1']);
     }

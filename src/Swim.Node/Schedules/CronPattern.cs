@@ -3,17 +3,22 @@ using Swim.Core.Workflows;
 
 namespace Swim.Node.Schedules;
 
-/// <summary>A cron expression in the default dialect or in that of Hangfire.</summary>
+/// <summary>
+/// A cron expression in the default dialect or in Hangfire's dialect, which is evaluated with the Cronos library. <c>TryCreate</c> is the
+/// entry point for all dialects.
+/// </summary>
 internal sealed class CronPattern : ICronPattern
 {
-    // Cronos searches up to the year 9999. The 28 years before it have every calendar that a year can have.
+    // Cronos searches up to the year 9999. The 28 years before it include every possible calendar, so a search from here shows whether an
+    // expression ever occurs.
     private static readonly DateTime LastYears = new(9970, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     private readonly List<CronExpression> _alternatives;
 
     private CronPattern(string[] fields, IEnumerable<string[]> alternatives)
     {
-        // One that never occurs, such as 30 February, would cost a search through all those years for each tick of the other.
+        // An alternative that never occurs, such as February 30, is dropped. It would cost a search up to the year 9999 for each occurrence
+        // of the other alternative.
         _alternatives = [.. alternatives.Select(Parse).Where(static one => one.GetNextOccurrence(LastYears) is not null)];
         var times = fields is [['@', ..]] ? _alternatives[0].ToString().Split(' ') : fields;
         IsInterval = times[..^3].Any(static field => field.AsSpan().ContainsAny("*?-/"));
@@ -24,7 +29,7 @@ internal sealed class CronPattern : ICronPattern
     public IEnumerable<string[]> Spelled => _alternatives.Select(static one => one.ToString().Split(' '))
         .Select(static fields => fields.Length == 6 ? fields : ["0", .. fields]);
 
-    /// <summary>Parses an expression of any dialect. Returns null and the cause if it is not valid.</summary>
+    /// <summary>Parses an expression of any dialect. If it is invalid, returns null and an error message.</summary>
     public static ICronPattern? Read(string cron, out string fault)
     {
         fault = "";
@@ -53,7 +58,8 @@ internal sealed class CronPattern : ICronPattern
         return (first - DateTime.UnixEpoch)?.Ticks / TimeSpan.TicksPerSecond;
     }
 
-    // In a crontab a day and a weekday mean either; Cronos takes both.
+    // If both a day and a weekday are specified, a crontab runs when either matches, but Cronos requires both. Such an expression is
+    // therefore split in two.
     private static IEnumerable<string[]> AlternativesOf(string[] fields) =>
         fields is [.. var time, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday]
             ? [[.. time, day, month, "*"], [.. time, "*", month, weekday]]

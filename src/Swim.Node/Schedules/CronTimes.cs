@@ -7,15 +7,16 @@ using Swim.Core.Workflows;
 namespace Swim.Node.Schedules;
 
 /// <summary>
-/// Cron expressions in time zones. A local time that does not exist runs at the next one that does. One that occurs twice runs the first
-/// time, and again only if the expression is an interval such as <c>*/15 * * * *</c>.
+/// Computes the occurrences of a schedule's cron expression in its time zone, including daylight saving transitions. A local time that
+/// doesn't exist runs at the next time that does. A local time that occurs twice runs the first time, and runs again only if the expression
+/// is an interval such as <c>*/15 * * * *</c>.
 /// </summary>
 internal static class CronTimes
 {
-    // No two offsets from UTC differ by so many seconds.
+    // This is an upper bound for the difference between any two UTC offsets, in seconds.
     private const long TwoDays = 2 * NodaConstants.SecondsPerDay;
 
-    // A tick that is found from before this time still lies within the calendars of both libraries.
+    // Searches stop at this time, so that every result is within the date ranges of both Cronos and Noda Time.
     private static readonly long LastMs = Instant.FromUtc(2499, 1, 1, 0, 0).ToUnixTimeMilliseconds();
 
     private static readonly OffsetDateTimePattern Rfc3339 = OffsetDateTimePattern.CreateWithInvariantCulture("uuuu-MM-dd'T'HH:mm:sso<m>");
@@ -23,7 +24,7 @@ internal static class CronTimes
     private static readonly ZoneLocalMappingResolver AsTicks =
         Resolvers.CreateMappingResolver(Resolvers.ReturnEarlier, Resolvers.ReturnStartOfIntervalAfter);
 
-    /// <summary>Null where either cannot be read.</summary>
+    /// <summary>Returns the schedule's occurrences, or null if the expression or the time zone is invalid.</summary>
     public static ScheduleTicks? Of(string cron, string zone) => TimeZones.Find(zone) is { } found ? Of(cron, found, out _) : null;
 
     public static ScheduleTicks? Of(string cron, NamedZone zone, out string fault)
@@ -46,8 +47,8 @@ internal static class CronTimes
         Rfc3339.Format(Instant.FromUnixTimeMilliseconds(unixMs).InZone(zone.Rules).ToOffsetDateTime());
 
     /// <summary>
-    /// A date with the year first, and maybe a time and an offset; null for anything else. When clocks change, it means the moment at which
-    /// a tick of that time runs.
+    /// Parses a date that starts with the year, with an optional time and offset, and returns null for anything else. During a daylight
+    /// saving transition, a local time is resolved in the same way as an occurrence.
     /// </summary>
     public static long? TimeOf(string text, NamedZone zone)
     {
@@ -76,7 +77,8 @@ internal static class CronTimes
         return null;
     }
 
-    // Goes through the stretches in which the zone keeps one offset. Times are seconds since 1970, and each round begins later.
+    // Searches the intervals in which the zone has a constant UTC offset, in order. All times are seconds since 1970, and each iteration
+    // starts later than the previous one.
     private static long? FirstFrom(long at, ICronPattern pattern, DateTimeZone zone)
     {
         while (true)
@@ -87,11 +89,15 @@ internal static class CronTimes
             var end = stretch.HasEnd ? stretch.End.ToUnixTimeSeconds() : long.MaxValue;
             if (tick < end) return tick;
 
-            // Unless the clocks go back over this time, no stretch before the time that was found can have a tick.
+            // The match is beyond this interval, so the search can skip to shortly before the match. It doesn't skip if the interval ends
+            // soon, because the clocks could then go back over the current local time.
             at = end - at > TwoDays ? Math.Max(end, tick - TwoDays) : end;
         }
     }
 
+    /// <summary>
+    /// Returns the local time from which to search for a match, allowing for the transition at the start of the interval.
+    /// </summary>
     private static long FirstLocalTime(long at, ZoneInterval stretch, ICronPattern pattern, DateTimeZone zone)
     {
         var local = at + stretch.WallOffset.Seconds;
@@ -99,10 +105,10 @@ internal static class CronTimes
         var start = stretch.Start.ToUnixTimeSeconds();
         var leftOff = start + zone.GetUtcOffset(stretch.Start - Duration.Epsilon).Seconds;
 
-        // The clocks went back, and they have shown this time already.
+        // The clocks went back, so this local time has already occurred once.
         if (local < leftOff) return pattern.IsInterval ? local : leftOff;
 
-        // The times that the clocks have just jumped over are due now.
+        // The local times that the clocks have just skipped are due now.
         return at == start ? leftOff : local;
     }
 }

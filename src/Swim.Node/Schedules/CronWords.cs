@@ -3,7 +3,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Node.Schedules;
 
-/// <summary>Says a cron expression in words. It starts from the numbers that were understood, so the words fit the ticks.</summary>
+/// <summary>
+/// Describes a cron expression in English, such as "at 02:00 every day". It works from the parsed values instead of the original text, so
+/// the description always matches the actual occurrences.
+/// </summary>
 internal static class CronWords
 {
     private const int ClockTimesMax = 6;
@@ -12,7 +15,7 @@ internal static class CronWords
 
     private static readonly string[] Ordinals = ["first", "second", "third", "fourth", "fifth"];
 
-    /// <summary>Empty where it cannot be read.</summary>
+    /// <summary>Returns the description, or an empty string if the expression is invalid.</summary>
     public static string Of(string cron)
     {
         var expression = ScheduleSyntax.Split(cron).Expression;
@@ -27,7 +30,7 @@ internal static class CronWords
         return $"{clock ?? TimesOf(first)}{onDays}{months}{years}";
     }
 
-    /// <summary>The day and the weekday of one of <see cref="ICronPattern.Spelled"/>.</summary>
+    /// <summary>Describes the day and the weekday of one alternative from <see cref="ICronPattern.Spelled"/>.</summary>
     public static string DaysOf(string[] fields) => (fields[3], fields[5]) switch
     {
         ("*", "*") => EveryDay,
@@ -36,7 +39,7 @@ internal static class CronWords
         var (day, weekday) => $"{DayOf(day)}, but only on {WeekdayOf(weekday)}",
     };
 
-    // Null where they are too many to be named one by one.
+    // Returns the times of day, such as "at 09:00 and 17:00", or null if there are too many to list.
     private static string? ClockTimesOf(string[] fields)
     {
         if (fields.Take(3).Contains("*")) return null;
@@ -48,7 +51,7 @@ internal static class CronWords
         return times.Count > ClockTimesMax ? null : $"at {Joined(times)}";
     }
 
-    // From the smallest unit to the hours: "at second 30 of every minute of hours 9 to 17".
+    // Describes the time from the smallest unit to the hours, as in "at second 30 of every minute of hours 9 to 17".
     private static string TimesOf(string[] fields)
     {
         (string Field, string Unit)[] units = [(fields[0], "second"), (fields[1], "minute"), (fields[2], "hour")];
@@ -64,7 +67,7 @@ internal static class CronWords
         return string.Join(" of ", parts);
     }
 
-    // Only a step that divides the hour or minute is a steady period.
+    // Returns the step if the field is a constant period, which requires the step to divide 60 evenly.
     private static int? StepOf(string field) =>
         NumbersOf(field) is [0, var step, ..] all && all.Count * step == 60 && AreEvenlyApart(all) ? step : null;
 
@@ -98,7 +101,7 @@ internal static class CronWords
         var all => $"{unit}s {ListOf(all, static number => $"{number}")}",
     };
 
-    // Three or more in a row are a range.
+    // Three or more consecutive numbers are written as a range.
     private static string ListOf(List<int> numbers, Func<int, string> nameOf) => Joined(
     [
         .. numbers.Index().GroupBy(static one => one.Item - one.Index, static one => one.Item)

@@ -1,17 +1,20 @@
 namespace Swim.Node.Schedules;
 
 /// <summary>
-/// The local times that a cron expression matches, in any time zone. A local time is a number of seconds since 1970, as a wall clock would
-/// count them.
+/// A parsed cron expression, which matches local times independently of any time zone. A local time is a wall-clock time, expressed as
+/// seconds since 1970.
 /// </summary>
 internal interface ICronPattern
 {
-    /// <summary>True if second, minute or hour has a star, a range or a step. It then runs in both passes of a repeated hour.</summary>
+    /// <summary>
+    /// True if the second, minute or hour has an asterisk, a range or a step. Such an expression also runs in the repeated hour when clocks
+    /// go back.
+    /// </summary>
     bool IsInterval { get; }
 
     /// <summary>
-    /// Its alternatives, which differ only in day and weekday. Each has six fields and an optional year, with every number written out and
-    /// Sunday as 0. Alternatives that match no date in any year are left out.
+    /// The expression's alternatives, which differ only in day and weekday. Each has six fields and an optional year, with every number
+    /// listed and Sunday as 0. Alternatives that can never match a date are omitted.
     /// </summary>
     IEnumerable<string[]> Spelled { get; }
 

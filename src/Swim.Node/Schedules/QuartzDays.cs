@@ -2,9 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Swim.Node.Schedules;
 
-/// <summary>One of the rules by which a Quartz.NET expression selects days. A date matches if any rule selects it.</summary>
+/// <summary>
+/// One of the rules by which a Quartz.NET cron expression selects days. A date matches if any rule selects it. In these expressions,
+/// <c>L</c> means last, <c>W</c> means the nearest working day, and <c>#</c> selects the nth weekday of the month.
+/// </summary>
 /// <param name="Day">The rule's day field in <see cref="ICronPattern.Spelled"/>.</param>
-/// <param name="Weekday">The rule's weekday field there.</param>
+/// <param name="Weekday">The rule's weekday field in the same format.</param>
 /// <param name="In">Returns the selected days of a month. Callers ignore days that the month doesn't have.</param>
 internal sealed partial record QuartzDays(string Day, string Weekday, Func<QuartzDays.Month, IEnumerable<int>> In)
 {
@@ -33,7 +36,8 @@ internal sealed partial record QuartzDays(string Day, string Weekday, Func<Quart
         foreach (var item in special) yield return item[0] == 'L' ? OfLastDay(item) : OfNearest(QuartzField.Day.ValueOf(item[..^1]));
     }
 
-    // Unlike the other dialects, Quartz.NET falls back to the last day in a month that is too short. The '<' tells CronWords so.
+    // Unlike the other dialects, Quartz.NET falls back to the last day in a month that is too short. The '<' prefix passes that on to
+    // CronDescriber.
     private static QuartzDays OfNearest(int day) =>
         new(day > 28 ? $"<{day}W" : $"{day}W", "*", month => [month.NearestWorkingDay(Math.Min(day, month.Length))]);
 
@@ -72,7 +76,7 @@ internal sealed partial record QuartzDays(string Day, string Weekday, Func<Quart
     [GeneratedRegex("^L(-(?<offset>[0-9]+))?(W(-(?<shift>[0-9]+))?)?$", RegexOptions.CultureInvariant)]
     private static partial Regex LastDay();
 
-    /// <summary>The calendar of a month, which its length and its first weekday determine.</summary>
+    /// <summary>The calendar of a month, which is fully determined by its length and its first weekday.</summary>
     internal readonly record struct Month(int Length, int FirstWeekday)
     {
         public static Month Of(int year, int month) => new(DateTime.DaysInMonth(year, month), (int)new DateOnly(year, month, 1).DayOfWeek);

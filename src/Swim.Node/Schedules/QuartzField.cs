@@ -28,7 +28,7 @@ internal sealed class QuartzField(string name, int min, int max, params string[]
         throw new FormatException($"'{text}' is not a valid {name}: write {min} to {max}{orNames}.");
     }
 
-    /// <summary>Writes values as a list, or as a star if none is missing.</summary>
+    /// <summary>Formats values as a list, or as an asterisk if they cover the whole range.</summary>
     public string Spell(int[] values) => values.Length == Size ? "*" : string.Join(',', values);
 
     private IEnumerable<int> Expand(string item)

@@ -2,19 +2,22 @@ using System.Numerics;
 
 namespace Swim.Node.Schedules;
 
-/// <summary>A cron expression as Quartz.NET 4 reads it. Cronos can't express its years, or its lists with L and W.</summary>
+/// <summary>
+/// A cron expression with the semantics of Quartz.NET 4. It has its own implementation, because the Cronos library can't express years, or
+/// lists that contain L and W.
+/// </summary>
 internal sealed class QuartzPattern : ICronPattern
 {
     private const int DaySeconds = 86_400;
 
-    // The rarest date, a given weekday on 29 February, recurs within 40 years.
+    // The rarest date, a given weekday on February 29, recurs within 40 years.
     private const int SearchedYears = 41;
 
     private readonly int[] _seconds, _minutes, _hours, _months;
     private readonly int[]? _years;
     private readonly List<QuartzDays> _rules;
 
-    // The selected days as bits, for each of the 28 calendars that a month can have. Bit 0 marks an entry as computed.
+    // A cache of the selected days as a bitmask, for each of the 28 calendars that a month can have. Bit 0 marks an entry as computed.
     private readonly uint[] _days = new uint[28];
 
     /// <exception cref="FormatException">The expression is not valid.</exception>

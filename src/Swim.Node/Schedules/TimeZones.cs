@@ -6,22 +6,26 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Node.Schedules;
 
-/// <summary>A time zone under the name that schedules store and show.</summary>
+/// <summary>A time zone, with the name under which schedules store and display it.</summary>
 internal sealed record NamedZone(string Name, DateTimeZone Rules);
 
-/// <summary>The time zones that come with this program. All nodes of a version have the same, with or without tzdata and ICU.</summary>
+/// <summary>
+/// Looks up time zones in the database that is embedded in Noda Time. All nodes of the same version therefore use the same rules, whether
+/// or not their machines have tzdata and ICU.
+/// </summary>
 internal static class TimeZones
 {
     private const int NameLengthMax = 63;
 
     private static readonly NamedZone Utc = new("UTC", DateTimeZone.Utc);
 
-    // Some machines have a second copy of all zones in these folders.
+    // Some machines have a second copy of all zones under these prefixes.
     private static readonly string[] Folders = ["posix/", "right/"];
 
     private static readonly ConcurrentDictionary<string, NamedZone> OfThisMachine = new(StringComparer.Ordinal);
 
-    // From each spelling to the IANA name. An alias keeps its own name: who wrote Europe/Oslo does not want to read Europe/Berlin.
+    // Maps each accepted name to an IANA name. An IANA alias keeps its own name, because a user who wrote Europe/Oslo doesn't expect to see
+    // Europe/Berlin.
     private static readonly Lazy<FrozenDictionary<string, string>> Names = new(static () =>
     {
         var source = TzdbDateTimeZoneSource.Default;
@@ -30,7 +34,7 @@ internal static class TimeZones
         return names.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
     });
 
-    /// <summary>The zone with that IANA or Windows name, in any letter case; null where there is none.</summary>
+    /// <summary>Returns the zone with this IANA or Windows name, ignoring case, or null if there is none.</summary>
     public static NamedZone? Find(string name)
     {
         if (name.Length == 0 || name.Equals(Utc.Name, StringComparison.OrdinalIgnoreCase)) return Utc;
@@ -40,7 +44,7 @@ internal static class TimeZones
             : FindOnThisMachine(name);
     }
 
-    /// <summary>What was probably meant by a name that is no zone, to end a message with.</summary>
+    /// <summary>Returns a "did you mean" suggestion to append to the error message for an unknown zone.</summary>
     public static string Suggest(string name)
     {
         var known = DateTimeZoneProviders.Tzdb.Ids;
@@ -48,10 +52,12 @@ internal static class TimeZones
         return NearestName.Suggest(city ?? name, known);
     }
 
-    /// <summary>Serves for zones that are newer than this program. Null where the machine has none of that name.</summary>
+    /// <summary>
+    /// Looks up a zone in the operating system, for zones that are newer than the embedded database. Returns null if it isn't found.
+    /// </summary>
     internal static NamedZone? FindOnThisMachine(string name)
     {
-        // The zone of one machine is not that of the next.
+        // "localtime" is rejected, because it means a different zone on each machine.
         if (name == "localtime" || name.Length > NameLengthMax || !TimeZoneInfo.TryFindSystemTimeZoneById(name, out var found)) return null;
         return OfThisMachine.GetOrAdd(found.Id, id => new NamedZone(id, BclDateTimeZone.FromTimeZoneInfo(found)));
     }

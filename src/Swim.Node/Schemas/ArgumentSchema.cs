@@ -8,14 +8,15 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Node.Schemas;
 
 /// <summary>
-/// Checks arguments against a JSON Schema before their references are replaced. It reports only what is wrong whatever they stand for.
-/// So what it cannot judge passes: other keywords, a <c>$ref</c> to another document, and what is left when time is up.
+/// Validates a task's arguments against a JSON Schema at submission, before references such as <c>$INPUT</c> are resolved. It reports only
+/// errors that hold for any value of the references. Anything that it can't evaluate passes: unsupported keywords, a <c>$ref</c> to another
+/// document, and whatever remains when the time runs out.
 /// </summary>
 /// <param name="json">The schema.</param>
-/// <param name="hasTime">False once checking must stop.</param>
+/// <param name="hasTime">Returns false once validation must stop.</param>
 internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
 {
-    // A schema may refer to itself.
+    // The depth is limited, because a schema may refer to itself.
     private const int DepthMax = 32;
 
     private readonly JsonNode? _root = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).Root?.ToJsonNode();
@@ -41,7 +42,7 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
     {
         if (IsFalse(node)) return [value.Fault("is not allowed: remove it.")];
         if (node is not JsonObject schema || value.IsUnknown || ++depth > DepthMax || !hasTime()) return [];
-        // Before draft 2019-09, keywords beside a reference do not count.
+        // Before draft 2019-09, keywords next to a $ref are ignored.
         if (ValueRules.TextOf(schema["$ref"]) is { } pointer) return Check(value, Resolve(schema, pointer), depth);
         if (ValueRules.BrokenBy(value, schema) is { } broken) return [value.Fault(broken)];
         return Parts(value, schema, depth)
@@ -72,7 +73,8 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
         return Check(value.Item(index), index < first?.Count ? first[index] : schema["items"], depth);
     }
 
-    // Where no alternative fits, the first of those that fit furthest is probably the one that was meant.
+    // If no alternative matches, the error is reported for the first alternative that matched most deeply, which is probably the intended
+    // one. oneOf is treated like anyOf.
     private IEnumerable<SchemaFault> Choice(SchemaValue value, JsonArray alternatives, int depth)
     {
         var faults = alternatives.Select(one => Check(value, one, depth).FirstOrDefault())
@@ -81,7 +83,7 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
         yield return nearest with { Message = $"{value.Name} fits none of its {faults.Count} forms. The nearest: {nearest.Message}" };
     }
 
-    // A pointer starts at the innermost schema that has an ID.
+    // A JSON pointer is relative to the innermost enclosing schema that has an $id.
     private JsonNode? Resolve(JsonNode from, string pointer)
     {
         if (Uri.UnescapeDataString(pointer).Split('/') is not ["#", .. var steps]) return null;

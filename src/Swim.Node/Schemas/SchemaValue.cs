@@ -7,9 +7,12 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Schemas;
 
-/// <summary>A part of a task's arguments, as far as it is known at submission.</summary>
-/// <param name="node">As it is stored, with its references.</param>
-/// <param name="steps">The names and indexes that lead to it.</param>
+/// <summary>
+/// A value inside a task's arguments, together with its path, for schema validation at submission. The value may contain references such as
+/// <c>$INPUT</c>, which aren't resolved yet.
+/// </summary>
+/// <param name="node">The value as it is stored, including its references.</param>
+/// <param name="steps">The member names and array indexes that lead to the value.</param>
 internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> steps)
 {
     private readonly ValueTemplate? _template = node?.GetValueKind() == JsonValueKind.String && ValueTemplate.IsIn(node.GetValue<string>())
@@ -18,13 +21,13 @@ internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> steps)
 
     public JsonNode? Node => node;
 
-    /// <summary>True where it is one reference, which can stand for anything.</summary>
+    /// <summary>True if the value is a single reference, which can resolve to anything.</summary>
     public bool IsUnknown => _template?.Whole is not null;
 
-    /// <summary>True for a number, a boolean, null, and a string in which nothing is replaced.</summary>
+    /// <summary>True for a number, a Boolean, null, or a string without references.</summary>
     public bool IsLiteral => _template is null && node is null or JsonValue;
 
-    /// <summary>Its type as JSON Schema names it.</summary>
+    /// <summary>The value's type, as JSON Schema names it.</summary>
     public string Type => node?.GetValueKind() switch
     {
         JsonValueKind.Object => "object",
@@ -35,7 +38,7 @@ internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> steps)
         _ => "null",
     };
 
-    /// <summary>What a message calls it.</summary>
+    /// <summary>The value's quoted path, for error messages.</summary>
     public string Name => steps.IsEmpty
         ? "'arguments'"
         : $"'{string.Concat(steps.Select(static step => step is string name ? DocumentPath.Member(name) : $"[{step}]")).TrimStart('.')}'";

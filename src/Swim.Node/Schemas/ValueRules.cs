@@ -6,14 +6,17 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Node.Schemas;
 
-/// <summary>The keywords of JSON Schema that have no further schemas in them. One that is malformed asks for nothing.</summary>
+/// <summary>
+/// Validates a value against the JSON Schema keywords that contain no subschemas, such as <c>type</c>, <c>enum</c>, <c>minimum</c> and
+/// <c>pattern</c>. A malformed keyword is ignored.
+/// </summary>
 internal static class ValueRules
 {
     private const int NamedMax = 12;
     private static readonly TimeSpan MatchPatience = TimeSpan.FromMilliseconds(100);
     private static readonly string[] Types = ["object", "array", "string", "number", "integer", "boolean", "null"];
 
-    /// <summary>The rest of a sentence that begins with the value's name; null where it breaks none of them.</summary>
+    /// <summary>Returns the error message without its subject, which is the value's name, or null if the value is valid.</summary>
     public static Wording? BrokenBy(SchemaValue value, JsonObject schema)
     {
         var fault = TypeFault(value, schema);
@@ -42,7 +45,7 @@ internal static class ValueRules
         List<string> types = schema["type"] is JsonArray several ? [.. several.Select(static type => $"{type}")] : [$"{schema["type"]}"];
         if (types.Count == 0 || types.Except(Types).Any() || types.Contains(value.Type)) return null;
         if (types.Contains("integer") && NumberOf(value.Node) % 1 == 0) return null;
-        // The word of OpenAPI, from which many servers are generated.
+        // 'nullable' is an OpenAPI keyword, and many servers are generated from OpenAPI documents.
         if (value.Node is null && schema["nullable"]?.GetValueKind() == JsonValueKind.True) return null;
         var advice = types.Contains("string") && value.Type is "number" or "boolean" ? ": put it in quotes" : "";
         return $"must be {string.Join(" or ", types.Select(WordOf))}, and this is {WordOf(value.Type)}{advice}.";
@@ -65,7 +68,8 @@ internal static class ValueRules
         return $"must be {(choices.Count > 1 ? "one of " : "")}{ListOf(choices.Select(CanonicalJson.ToText))}." + meant;
     }
 
-    // Rounding can make two numbers equal, but it cannot change their order.
+    // Rounding to double can make two large numbers equal, but can't reverse their order. Exclusive bounds are therefore checked only for
+    // small numbers.
     private static string? RangeFault(double? number, JsonObject schema)
     {
         var isExact = Math.Abs(number ?? 0) < 1e15;
@@ -86,11 +90,12 @@ internal static class ValueRules
     {
         if (TextOf(value.Node) is not { } text) return null;
         if (TextOf(schema["pattern"]) is { } pattern && !MayMatch(text, pattern)) return $"must match {DocumentPath.Shorten(pattern)}.";
-        // The standard counts code points. Some validators count a letter with its accents as one.
+        // The standard counts code points, but some validators count a letter with its accents as one character. A string is rejected only
+        // if both counts fail.
         return SizeFault(new StringInfo(text).LengthInTextElements, text.EnumerateRunes().Count(), schema, "Length", "characters");
     }
 
-    // The dialects of regular expressions disagree beyond ASCII, and on classes within classes.
+    // Regex dialects disagree on non-ASCII text and on nested character classes, so those cases are assumed to match.
     private static bool MayMatch(string text, string pattern)
     {
         if (text.AsSpan().ContainsAnyExceptInRange(' ', '~') || pattern.Contains("[:", StringComparison.Ordinal)) return true;

@@ -8,12 +8,13 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Node.Secrets;
 
 /// <summary>
-/// Keeps the secrets of an attempt out of what it reports: as they are, line by line, and as JSON, URLs and base64 write them. Guards
-/// against accidents, not against a program that wants to tell.
+/// Masks an attempt's secrets in its logs and errors, and detects them in its output. It recognizes each secret verbatim, line by line, and
+/// in its JSON, URL and base64 encodings. It protects against accidental leaks, but not against a program that deliberately reveals a
+/// secret.
 /// </summary>
 internal sealed class SecretMask(IEnumerable<string> secrets)
 {
-    /// <summary>A part or an encoding of a secret counts from this length on; shorter ones occur by chance.</summary>
+    /// <summary>The minimum length at which a part or an encoding of a secret is masked. Shorter strings would occur by chance.</summary>
     public const int DistinctLength = 8;
 
     public static readonly SecretMask None = new([]);
@@ -22,20 +23,23 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
         "SECRET_IN_OUTPUT", "The output or checkpoint contains a secret, so it was not stored. Keep the task from returning it. "
         + "A very short secret may be there by chance.", false);
 
+    // The byte sequences to search for, longest first.
     private readonly byte[][] _forms =
         [.. secrets.SelectMany(FormsOf).Distinct().OrderByDescending(static form => form.Length).Select(Encoding.UTF8.GetBytes)];
 
-    /// <summary>How far back a secret can begin that ends in new bytes.</summary>
+    /// <summary>The number of earlier bytes that must be searched again when new bytes arrive, because a secret can span both.</summary>
     public int Reach => _forms.Length == 0 ? 0 : _forms[0].Length - 1;
 
     public static string InJson(string text) => CanonicalJson.ToText(JsonValue.Create(text))[1..^1];
 
     public bool IsIn(ReadOnlyMemory<byte> bytes) => Array.Exists(_forms, form => bytes.Span.IndexOf(form) >= 0);
 
-    /// <summary>Overwrites each secret with stars. True where there was one.</summary>
+    /// <summary>Overwrites each secret with asterisks. Returns true if any secret was found.</summary>
     public bool Hide(Span<byte> bytes) => Hide(bytes, int.MaxValue);
 
-    /// <summary>Also hides the beginnings of secrets: messages are cut anywhere.</summary>
+    /// <summary>
+    /// Masks secrets in text. It also masks the start of a secret, because a message may have been truncated in the middle of one.
+    /// </summary>
     public string Hide(string text)
     {
         if (_forms.Length == 0) return text;
@@ -45,12 +49,13 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
 
     public TaskFailure Hide(TaskFailure failure) => failure with { Code = Hide(failure.Code), Message = Hide(failure.Message) };
 
+    /// <summary>Masks the failure of an outcome. An output that contains a secret is replaced by a failure.</summary>
     public ToolOutcome Guard(ToolOutcome outcome) =>
         (outcome.Failure ?? (IsIn(outcome.OutputJson) ? InOutput : null)) is { } failure && _forms.Length > 0
         ? ToolOutcome.Failed(Hide(failure.Code), Hide(failure.Message), failure.Retryable, failure.RetryAfter)
         : outcome;
 
-    /// <summary>How many of the last bytes may be the beginning of a secret.</summary>
+    /// <summary>Returns the number of bytes at the end that could be the start of a secret.</summary>
     public int OpenEndOf(ReadOnlySpan<byte> bytes)
     {
         for (var length = Math.Min(Reach, bytes.Length); length > 0; length--)
@@ -89,7 +94,7 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
         return whole.Concat(inUrls).Concat(parts.Where(static part => part.Length >= DistinctLength));
     }
 
-    // As the HTTP tools send it in a path and in a query, as a server reads that query, and as forms write it.
+    // Returns the secret as the HTTP tools send it in a path and in a query, as a server decodes that query, and as forms encode it.
     private static string[] InUrls(string secret)
     {
         var sent = secret.Split('#')[0].TrimEnd();
@@ -102,7 +107,7 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
             ? url.PathAndQuery[before.Length..]
             : "";
 
-    // It may begin at any of three places within a group.
+    // Base64 encodes groups of three bytes, and the secret can start at any position in a group.
     private static IEnumerable<string> InBase64(byte[] bytes) =>
         Enumerable.Range(0, Math.Min(3, bytes.Length)).Select(skip => Convert.ToBase64String(bytes, skip, (bytes.Length - skip) / 3 * 3));
 }

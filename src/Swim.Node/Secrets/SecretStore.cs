@@ -8,8 +8,9 @@ using Swim.Node.Platform;
 namespace Swim.Node.Secrets;
 
 /// <summary>
-/// The secrets that the operator gave this node: files of a directory, or variables with a prefix (<c>env:PREFIX</c>). Read at each use,
-/// so a changed file needs no restart.
+/// Resolves <c>$SECRET[name]</c> references on the node that runs a task. The secrets are either the files in a directory, or the
+/// environment variables that have a prefix (<c>env:PREFIX</c>). They are read at each use, so a changed file takes effect without a
+/// restart.
 /// </summary>
 internal sealed class SecretStore(string? source)
 {
@@ -30,10 +31,15 @@ internal sealed class SecretStore(string? source)
         _ => [],
     };
 
-    /// <summary>Puts the secrets into the arguments of an attempt. Another node may have one that is missing here.</summary>
+    /// <summary>
+    /// Replaces the secret placeholders in an attempt's arguments, and returns a mask for the values that were used. A missing secret is a
+    /// retryable failure, because another node may have it.
+    /// </summary>
     public (ReadOnlyMemory<byte> Arguments, SecretMask Mask, TaskFailure? Failure) Fill(ReadOnlyMemory<byte> arguments, CallTerms? call)
     {
         if (call is not { SecretMark.Length: > 0 }) return (arguments, SecretMask.None, null);
+
+        // Each placeholder has the form MARK[name], where MARK is the call's secret marker.
         var parts = Encoding.UTF8.GetString(arguments.Span).Split(call.SecretMark + "[");
         var (filled, values) = (new StringBuilder(parts[0]), new Dictionary<string, string>());
         foreach (var part in parts.Skip(1).Select(static part => part.Split(']', 2)))
@@ -48,7 +54,10 @@ internal sealed class SecretStore(string? source)
         return (Encoding.UTF8.GetBytes(filled.ToString()), new SecretMask(values.Values), null);
     }
 
-    /// <summary>For attempts that another node has assigned: which secrets they have is not known.</summary>
+    /// <summary>
+    /// Returns a mask for all secrets. It is used for attempts that another node assigned to a worker, because their secrets aren't known
+    /// here.
+    /// </summary>
     public SecretMask MaskOfAll() => new(All().OfType<string>().Where(static value => value.Length >= SecretMask.DistinctLength));
 
     private IEnumerable<string?> All()
@@ -72,6 +81,7 @@ internal sealed class SecretStore(string? source)
         return Environment.GetEnvironmentVariable(variable) is [_, ..] value ? value : null;
     }
 
+    /// <summary>Reads a secret from the namespace's folder, or else from the top-level directory that all namespaces share.</summary>
     private static string? FindFile(string directory, string folder, string name, out string why)
     {
         var own = Path.Combine(directory, folder, name);
@@ -80,7 +90,7 @@ internal sealed class SecretStore(string? source)
         return IsSpelledSo(directory, name) ? Read(Path.Combine(directory, name), out why) : null;
     }
 
-    // Otherwise the namespace 'Shop' would read the secrets of 'shop' on Windows and macOS.
+    // Compares the name case-sensitively. Otherwise, the namespace 'Shop' would read the secrets of 'shop' on Windows and macOS.
     private static bool IsSpelledSo(string directory, string name)
     {
         try
@@ -94,7 +104,8 @@ internal sealed class SecretStore(string? source)
         }
     }
 
-    // Any name gets a folder of its own, directly in the directory: never that of another namespace, nor a hidden one.
+    // Escapes the namespace, so that it maps to its own direct subfolder. It can't reach another namespace's folder, a hidden folder or the
+    // parent.
     private static string FolderOf(string @namespace)
     {
         var folder = @namespace.Replace("%", "%25").Replace("/", "%2F").Replace("\\", "%5C");
@@ -103,11 +114,11 @@ internal sealed class SecretStore(string? source)
 
     private static bool IsPlain(string name) => WorkerTool.IsName(name) && name[0] != '.';
 
-    // Blank lines at the end are no part of a secret. Spaces in its last line may be.
+    // Trailing line breaks and blank lines aren't part of a secret, but spaces at the end of its last line may be.
     private static string? WithoutEnd(string text) => string.IsNullOrWhiteSpace(text) ? null
         : text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
 
-    // Editors end a file with a line end, and some write UTF-16.
+    // The file is decoded and trimmed, because editors add a final line break, and some write UTF-16.
     private static string? Read(string file, out string why)
     {
         try

@@ -4,7 +4,10 @@ using Swim.Core.Execution.Workers;
 
 namespace Swim.Node.Secrets;
 
-/// <summary>Gives the worker of one connection the secrets of its attempts, and keeps them out of what it reports.</summary>
+/// <summary>
+/// Handles secrets for one worker connection. It substitutes them into the arguments that are sent to the worker, and masks them in the
+/// logs, errors and results that the worker sends back.
+/// </summary>
 internal sealed class WorkerSecrets
 {
     private readonly ConcurrentDictionary<string, SecretMask> _masks = new(StringComparer.Ordinal);
@@ -17,12 +20,15 @@ internal sealed class WorkerSecrets
         foreach (var token in hello.Tokens) _masks[token] = all;
     }
 
-    /// <summary>What to send to the worker; null after <paramref name="fail"/> was told why its attempt cannot start.</summary>
+    /// <summary>
+    /// Returns the message to send to the worker. If a secret is missing, reports the attempt's failure to <paramref name="fail"/> and
+    /// returns null.
+    /// </summary>
     public WorkerOutput? Fill(WorkerOutput output, Action<WorkerInput> fail)
     {
         if (output is ReleaseWorker release) _masks.TryRemove(release.Token, out _);
         if (output is not AssignToWorker { Dispatch: { Call.SecretMark.Length: > 0 } dispatch } assign) return output;
-        // A workflow method gets no secrets, since all that it is told is stored in its journal.
+        // A workflow method gets no secrets, because everything that it receives is stored in its journal.
         if (dispatch.ForWorker?.Decide is not null) return output;
         (var arguments, _masks[assign.Token], var failure) = _store.Fill(dispatch.Arguments, dispatch.Call);
         if (failure is null) return assign with { Dispatch = dispatch with { Arguments = arguments } };

@@ -3,15 +3,18 @@ using Swim.Node.Http;
 
 namespace Swim.Node.Web;
 
-/// <summary>What a call gave, or why not. One part of a page may be missing, and the others are shown all the same.</summary>
+/// <summary>
+/// The result of an API call that the dashboard made: either a value or a problem. It lets a page show its other parts if the call for one
+/// part fails.
+/// </summary>
 internal sealed record Answer<T>(T? Value, Problem? Problem)
     where T : class
 {
-    /// <summary>Empty where there is a value.</summary>
+    /// <summary>The error message, or an empty string if the call succeeded.</summary>
     public string Why => Problem?.Error.Message ?? "";
 }
 
-/// <summary>Makes answers.</summary>
+/// <summary>Converts gRPC calls to results, so that a failed call doesn't throw.</summary>
 internal static class Answer
 {
     public static Task<Answer<T>> OfAsync<T>(AsyncUnaryCall<T> call)

@@ -6,7 +6,10 @@ using Swim.Node.Http;
 
 namespace Swim.Node.Web;
 
-/// <summary>The style sheet, the script and the icon. Their addresses change with their content, so browsers may keep them.</summary>
+/// <summary>
+/// Serves the dashboard's embedded style sheet, script and icon. Each URL includes a hash of the content, so browsers can cache it
+/// indefinitely.
+/// </summary>
 internal static class AssetFiles
 {
     private const string Field = "asset";
@@ -17,11 +20,11 @@ internal static class AssetFiles
 
     public static string AddressOf(string name) => All[name].Address;
 
-    /// <summary>Null where the request is for none of them.</summary>
+    /// <summary>Serves the requested asset, or returns null if the request isn't for an asset.</summary>
     public static Task? TryServe(HttpContext http)
     {
         if (http.Request.Query[Field] is not [{ } name] || !All.TryGetValue(name, out var file)) return null;
-        // During an upgrade, another version may have made the page.
+        // During an upgrade, the page may come from a node of another version. Only a response with the matching hash may be cached.
         if (http.Request.QueryString.Value == file.Address) http.Response.Headers.CacheControl = "private, max-age=31536000, immutable";
         return ProtoJson.WriteAsync(http, $"{file.Type}; charset=utf-8", file.Text);
     }

@@ -8,22 +8,26 @@ using Swim.Node.Web.Screens;
 
 namespace Swim.Node.Web;
 
-/// <summary>Keeps open pages current: makes each one again and again, and sends it as an event where it has changed.</summary>
+/// <summary>
+/// Keeps open dashboard pages up to date. For each page, it renders the HTML again periodically, and sends it as a server-sent event if it
+/// has changed.
+/// </summary>
 internal sealed class LivePages
 {
     private const int OpenMax = 100;
     private const int ComeBackMs = 10_000;
 
-    // A page rests so many times as long as it took, so a large one cannot keep the node busy. Longer if it was made in vain.
+    // The delay after a render is a multiple of the render's duration, so that a large page can't keep the node busy. The multiple is
+    // higher if the page hadn't changed.
     private const int RestFactor = 20, IdleRestFactor = 100;
 
     private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1), RestMax = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
-    // The browser then asks again, and an application decides anew whether it may.
+    // The browser reconnects when a stream ends, which makes a hosting application authorize the user again.
     private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
 
-    // The data of an event is never read as markup.
+    // Relaxed escaping is safe, because the browser parses the event's data as JSON and not as markup.
     private static readonly JsonSerializerOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private int _open;
@@ -42,7 +46,7 @@ internal sealed class LivePages
         }
     }
 
-    /// <summary>Tells an open page that its login has ended.</summary>
+    /// <summary>Tells an open page that the user is no longer logged in.</summary>
     public static Task EndAsync(HttpContext http) =>
         ProtoJson.WriteAsync(http, EventStream.ContentType, new ServerEvent("ended", "", "{}").Text);
 
@@ -87,7 +91,7 @@ internal sealed class LivePages
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
-            // The visitor has gone, or the server stops.
+            // The browser has disconnected, or the server is stopping.
         }
         finally
         {

@@ -13,7 +13,10 @@ using Swim.Node.Web.Screens;
 
 namespace Swim.Node.Web;
 
-/// <summary>The way in for browsers: a form takes a token, and a cookie holds a short-lived copy that every node can verify.</summary>
+/// <summary>
+/// Handles the dashboard's login and logout on a node with TLS. The user pastes a token into a form, and gets a cookie with a short-lived
+/// copy of the token that every node can verify.
+/// </summary>
 internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, TimeProvider clock)
 {
     private static readonly TimeSpan CookieLife = TimeSpan.FromHours(12);
@@ -28,10 +31,12 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
             new HttpRoute(new(method, path, ""), new(name, Audience.Visitors), handle).Map(web);
     }
 
-    /// <summary>Who may see the page. Anybody else is answered with the form, and gives null.</summary>
+    /// <summary>Returns the authenticated user. If the request isn't authorized, responds with the login form and returns null.</summary>
     public async Task<Visitor?> VisitorOfAsync(HttpContext http)
     {
         var call = http.Features.GetRequiredFeature<ApiCall>();
+
+        // A request without any token gets the form without an error message.
         if (call.Doubt != Denial.NoToken) call.Denied = WhyNot(call);
         if (WhyNot(call) is null)
             return Visitor.Of(http, await parts.ConfigureAwait(false), isInApplication: false) with { CanLogOut = true };
@@ -52,17 +57,18 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
             return;
         }
 
-        // The same ID and the same key: whatever ends the token ends the copy.
+        // The copy has the token's ID and signing key, so revoking the token or removing the key also invalidates the cookie.
         var copy = token with { Expires = new[] { token.Expires, clock.GetUtcNow() + CookieLife }.Min(), Addresses = "" };
         await GoHomeAsync(http, signer.Sign(copy), CookieLife).ConfigureAwait(false);
     }
 
     private static Denial? WhyNot(ApiCall call) => call.Doubt ?? (call.Grants.Role >= Role.Read ? null : call.Lacks("the role read"));
 
-    // Relative, as every address of the page: a proxy may serve it below any path.
+    // The redirect is relative, like every dashboard URL, because a proxy may serve the dashboard under any path.
     private static Task GoHomeAsync(HttpContext http, string cookie, TimeSpan life)
     {
-        // A strict cookie would be withheld on a link from a mail or a chat. No GET changes anything, and each POST checks its origin.
+        // A SameSite=Strict cookie wouldn't be sent with a link from an email or a chat. Lax is safe, because no GET request changes
+        // anything, and every POST request has its origin checked.
         http.Response.Cookies.Append(
             CallerCheck.Cookie, cookie, new() { HttpOnly = true, Secure = true, SameSite = SameSiteMode.Lax, MaxAge = life });
         (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, $"./{AskedFor(http)}".TrimEnd('?'));

@@ -11,25 +11,29 @@ using Swim.Node.Web.Views;
 
 namespace Swim.Node.Web;
 
-/// <summary>All that one page shows. The views get it as a cascading value, and call nothing themselves.</summary>
-/// <param name="Screen">What was asked for.</param>
-/// <param name="Visit">Null before the login.</param>
+/// <summary>
+/// The complete model of one dashboard page, which it renders to HTML. The Razor components receive the model as a cascading value, and
+/// make no API calls themselves.
+/// </summary>
+/// <param name="Screen">The data for the main part of the page.</param>
+/// <param name="Visit">The context of the request, or null on the login page.</param>
 internal sealed record Page(Screen Screen, Visit? Visit)
 {
     private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
         + "form-action 'self'; base-uri 'none'; frame-ancestors 'self'";
 
-    // Not those of the application: it may have components and settings of its own.
+    // The hosting application's services aren't used, because it may have its own Razor components and settings.
     private static readonly ServiceProvider NoServices = new ServiceCollection().BuildServiceProvider();
 
     public Dialog? Dialog { get; init; }
 
-    /// <summary>light or dark; null for that of the visitor's system.</summary>
+    /// <summary>The color theme, which is "light" or "dark", or null to follow the user's system.</summary>
     public string? Theme { get; private init; }
 
     public async Task<string> RenderAsync(HttpRequest request)
     {
-        // Until this method returns. Coordinates must not get the decimal comma of an application's culture.
+        // SVG coordinates must not use the decimal comma of an application's culture. The change lasts only until this async method
+        // returns.
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         var theme = request.Cookies["swim-theme"];
         var parameters = ParameterView.FromDictionary(new Dictionary<string, object?>

@@ -4,43 +4,47 @@ using Microsoft.AspNetCore.Http;
 namespace Swim.Node.Web;
 
 /// <summary>
-/// Where a visitor is. All of it is in the query, and so every link is a bare query: the page works under any path, and has no need to
-/// know what a proxy has made of that.
+/// An immutable dashboard URL. The screen, the filter and the open dialog are all query parameters, and every link consists only of a query
+/// string. The dashboard therefore works under any path, and doesn't need to know how a proxy rewrites that path.
 /// </summary>
 internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fields)
 {
     private static readonly ImmutableSortedDictionary<string, string> None =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Empty where it is not there.</summary>
+    /// <summary>Returns the value of a query parameter, or an empty string if it is absent.</summary>
     public string this[string name] => fields.GetValueOrDefault(name, "");
 
-    /// <summary>All fields, spelled as by <see cref="TextOf"/>.</summary>
+    /// <summary>All query parameters, formatted by <see cref="TextOf"/>.</summary>
     public IEnumerable<KeyValuePair<string, string>> Fields => fields.Keys.Select(name => KeyValuePair.Create(name, TextOf(name)));
 
-    /// <summary>The first screen of the same namespace.</summary>
+    /// <summary>The address of the home screen in the same namespace.</summary>
     public PageAddress Home => new PageAddress(None).With("namespace", this["namespace"]);
 
-    /// <summary>The screen behind a dialog or a message.</summary>
+    /// <summary>The same address without the parameters for a dialog or a confirmation message.</summary>
     public PageAddress Plain => Without("do", "on", "done", "count");
 
     public static PageAddress Of(IQueryCollection query) => query.Aggregate(
         new PageAddress(None), static (address, field) => address.WithInput(field.Key.ToLowerInvariant(), field.Value[^1] ?? ""));
 
-    /// <summary>An empty value takes the field out.</summary>
+    /// <summary>Returns the address with a parameter set, or with the parameter removed if the value is empty.</summary>
     public PageAddress With(string name, string value) => new(value.Length == 0 ? fields.Remove(name) : fields.SetItem(name, value));
 
     public PageAddress Without(params string[] names) => new(fields.RemoveRange(names));
 
     public PageAddress Run(string id) => Home.With("run", id);
 
-    /// <summary>The dialog of an action, for one task, event or schedule if <paramref name="on"/> names it.</summary>
+    /// <summary>
+    /// Returns the address that opens an action's dialog. <paramref name="on"/> optionally selects one task, event or schedule.
+    /// </summary>
     public PageAddress Asking(string action, string on = "") => Plain.With("do", action).With("on", on);
 
-    /// <summary>Returns a field as a link or a form must spell it.</summary>
+    /// <summary>
+    /// Returns a parameter's value as it must appear in a link or a form, where a name with surrounding spaces is quoted.
+    /// </summary>
     public string TextOf(string name) => HoldsName(name) ? TypedName.Format(this[name]) : this[name];
 
-    /// <summary>0 unless the field is a whole number.</summary>
+    /// <summary>Returns a parameter as a non-negative integer, or 0 if it isn't one.</summary>
     public int Number(string name) => int.TryParse(this[name], out var number) ? Math.Max(0, number) : 0;
 
     public override string ToString() =>

@@ -7,7 +7,7 @@ using Swim.Node.Schedules;
 
 namespace Swim.Node.Web;
 
-/// <summary>Writes and reads every time of a page, in the one zone that the visitor has chosen.</summary>
+/// <summary>Formats and parses all times on a dashboard page, in the time zone that the user has chosen.</summary>
 internal sealed class PageClock(NamedZone zone, long nowMs)
 {
     private const int ZoneLengthMax = 64;
@@ -17,14 +17,14 @@ internal sealed class PageClock(NamedZone zone, long nowMs)
 
     public long NowMs => nowMs;
 
-    /// <summary>The script of the page sets the cookie.</summary>
+    /// <summary>Creates a clock for the time zone in the cookie that the page's script sets, or else for UTC.</summary>
     public static PageClock Of(HttpRequest request, long nowMs)
     {
         var wished = request.Cookies["swim-zone"] is { Length: <= ZoneLengthMax } name ? TimeZones.Find(name) : null;
         return new PageClock(wished ?? TimeZones.Find("UTC")!, nowMs);
     }
 
-    /// <summary>With the date unless that is today's. Empty for 0.</summary>
+    /// <summary>Formats a time, with its date unless that is today. Returns an empty string for 0.</summary>
     public string Text(long unixMs) => unixMs == 0 ? ""
         : Format(unixMs, LocalOf(unixMs).Date == LocalOf(nowMs).Date ? "HH:mm:ss" : "yyyy-MM-dd HH:mm:ss");
 
@@ -34,21 +34,24 @@ internal sealed class PageClock(NamedZone zone, long nowMs)
 
     public string Minute(long unixMs) => Format(unixMs, "HH:mm");
 
-    /// <summary>Until now where the end is 0.</summary>
+    /// <summary>Formats the duration between two times. An end of 0 means now.</summary>
     public string Took(long fromMs, long toMs)
     {
         var ms = (toMs == 0 ? nowMs : toMs) - fromMs;
         return ms < 2 * TimeSpan.MillisecondsPerDay ? ElapsedText.Of(ms) : DurationWords.Rough(ms);
     }
 
-    /// <summary>Such as "in 3 days" or "5 seconds ago".</summary>
+    /// <summary>Formats a time relative to now, such as "in 3 days" or "5 seconds ago".</summary>
     public string Relative(long unixMs)
     {
         var aheadMs = Math.Clamp(unixMs, 0, LastMs) - nowMs;
         return aheadMs >= 0 ? $"in {DurationWords.Rough(aheadMs)}" : $"{DurationWords.Rough(-aheadMs)} ago";
     }
 
-    /// <summary>A time as people type it: relative to now, or a date whose year comes first. 0 for an empty text.</summary>
+    /// <summary>
+    /// Parses user input to Unix milliseconds. The input is a duration relative to now, or a date with the year first. Returns 0 for an
+    /// empty string.
+    /// </summary>
     public long Read(string field, string text, bool looksAhead)
     {
         if (text.Length == 0) return 0;

@@ -1,8 +1,9 @@
 namespace Swim.Node.Web;
 
 /// <summary>
-/// How the dashboard's fields and links spell a name. Surrounding spaces usually come from pasting, so they are ignored. A name that really
-/// has them is put in double quotes. Quotes around any other name are part of it.
+/// Parses and formats names, such as job keys and namespaces, in the dashboard's input fields and links. Surrounding spaces usually come
+/// from pasting, so they are ignored. A name that really has them is put in double quotes. Quotes around any other name are part of the
+/// name.
 /// </summary>
 internal static class TypedName
 {

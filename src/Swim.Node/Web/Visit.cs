@@ -4,7 +4,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Web;
 
-/// <summary>One look at a page: who, where and when, and the members that the answering node knows.</summary>
+/// <summary>
+/// The context for rendering one dashboard page: the user, the URL, the clock, and the cluster state that every page needs. It is created
+/// for each request and for each live update.
+/// </summary>
 internal sealed class Visit(Visitor visitor, PageAddress address, PageClock clock, IReadOnlyList<Member> members)
 {
     private const int ShortIdLength = 8;
@@ -15,7 +18,7 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
 
     public PageClock Clock => clock;
 
-    /// <summary>Without those that have left. None where the node cannot tell.</summary>
+    /// <summary>The cluster's members, except those that have left. The list is empty if the request for it failed.</summary>
     public IReadOnlyList<Member> Members => members;
 
     /// <summary>True from a restore until the cluster is resumed.</summary>
@@ -24,14 +27,14 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     /// <summary>The pools and handlers that are paused or throttled in the namespace.</summary>
     public IReadOnlyList<PausedPool> PausedPools { get; private set; } = [];
 
-    /// <summary>The one in the address, else the first that is granted.</summary>
+    /// <summary>The namespace in the URL, or else the first namespace that the user is granted, or else "default".</summary>
     public string Namespace => address["namespace"] is [_, ..] asked ? asked : visitor.Grants.Namespaces is [var one, ..] ? one : "default";
 
     public static async Task<Visit> BeginAsync(HttpRequest request, Visitor visitor, PageAddress address)
     {
         var known = await Answer.OfAsync(visitor.Cluster.GetMembersAsync(new GetMembersRequest())).ConfigureAwait(false);
         var members = known.Value?.Members.Where(static member => member.State != MemberState.Left) ?? [];
-        // n2 comes before n10.
+        // Sorting by length first puts n2 before n10.
         var ordered = members.OrderBy(static member => member.Name.Length).ThenBy(static member => member.Name, StringComparer.Ordinal);
         var clock = PageClock.Of(request, visitor.NowMs());
         var visit = new Visit(visitor, address, clock, [.. ordered]) { IsClusterPaused = known.Value?.Paused == true };
@@ -49,7 +52,7 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
 
     public string NameOf(string nodeId) => members.FirstOrDefault(member => member.NodeId == nodeId)?.Name ?? Short(nodeId);
 
-    /// <summary>The line that lists have for one workflow, with its details; null where there is none.</summary>
+    /// <summary>Returns the list entry, with details, for the workflow that has this ID or ID prefix, or null if there is none.</summary>
     public async Task<WorkflowSummary?> SummaryAsync(string id)
     {
         var request = new ListWorkflowsRequest { Namespace = Namespace, IdPrefix = id, Details = true, PageSize = 1 };

@@ -9,18 +9,21 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Web;
 
-/// <summary>Who asks for a page, and the API as that person may call it. A page knows the cluster in no other way.</summary>
-/// <param name="Invoker">Refuses what the visitor may not do.</param>
-/// <param name="Name">Empty where nobody has to log in.</param>
-/// <param name="Grants">Only decide which buttons are shown.</param>
-/// <param name="NowMs">The cluster's time, which is virtual in a test.</param>
-/// <param name="Ending">Cancelled when the server stops.</param>
+/// <summary>
+/// The user of the dashboard, with gRPC clients that call the API with that user's permissions. The dashboard accesses the cluster only
+/// through these clients.
+/// </summary>
+/// <param name="Invoker">Makes the calls, and rejects those that the user isn't allowed to make.</param>
+/// <param name="Name">The user's name, or an empty string if no login is required.</param>
+/// <param name="Grants">The user's permissions. Here they only determine which buttons are shown; the invoker enforces them.</param>
+/// <param name="NowMs">Returns the cluster's time, which is virtual in tests.</param>
+/// <param name="Ending">A token that is cancelled when the server stops.</param>
 internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, Func<long> NowMs, CancellationToken Ending)
 {
-    /// <summary>True where the visitor came through the login form.</summary>
+    /// <summary>True if the user logged in through the login form.</summary>
     public bool CanLogOut { get; init; }
 
-    /// <summary>True where the server changes nothing, whatever the grants.</summary>
+    /// <summary>True if the server allows no changes, regardless of the user's grants.</summary>
     public bool OnlyReads { get; init; }
 
     public V1.Workflows.WorkflowsClient Workflows => field ??= new(Invoker);
@@ -33,7 +36,9 @@ internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, 
 
     public V1.Namespaces.NamespacesClient Namespaces => field ??= new(Invoker);
 
-    /// <summary>The caller of a request to a node in this process. With TLS the request has passed the gate.</summary>
+    /// <summary>
+    /// Creates the visitor for a request to a node in this process. With TLS, the request has already been authenticated.
+    /// </summary>
     public static Visitor Of(HttpContext http, IApiNode node, bool isInApplication)
     {
         var call = node.Gate is null ? null : http.Features.GetRequiredFeature<ApiCall>();
@@ -42,6 +47,6 @@ internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, 
         return new Visitor(invoker, name, call?.Grants ?? Grants.All, () => node.NowMs, node.Stopping);
     }
 
-    /// <summary>True where the role is enough for the method of that name.</summary>
+    /// <summary>Returns true if the user may call the API method with this name.</summary>
     public bool May(string method) => ApiMethods.RoleOf(method) is var role && Grants.Role >= role && (!OnlyReads || role <= Role.Read);
 }

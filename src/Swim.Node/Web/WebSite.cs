@@ -7,20 +7,25 @@ using Swim.Node.Web.Screens;
 
 namespace Swim.Node.Web;
 
-/// <summary>The web page: one path, which shows on GET and acts on POST. Design: docs/internals/web-page.md.</summary>
-/// <param name="visitorOf">Gives null where it has answered the request itself, with a login form.</param>
+/// <summary>
+/// The HTTP endpoint of the dashboard. It has a single path, on which GET renders a page and POST performs an action. For the design, see
+/// docs/internals/web-page.md.
+/// </summary>
+/// <param name="visitorOf">Authenticates a request. It returns null if it has already responded with a login form.</param>
 internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> visitorOf)
 {
     private readonly LivePages _live = new();
 
-    /// <summary>Each call that a page makes is judged by itself, so these rules only let people in.</summary>
+    /// <summary>
+    /// The routes. Their access rules only admit the user, because each API call that a page makes is authorized separately.
+    /// </summary>
     public IReadOnlyList<HttpRoute> Routes =>
     [
         new(new(HttpMethods.Get, "/", ""), new("GetPage", Audience.Visitors), http => AssetFiles.TryServe(http) ?? ShowAsync(http)),
         new(new(HttpMethods.Post, "/", ""), new("UsePage", Audience.Users, Role.Read), ActAsync),
     ];
 
-    // The rules of --http-namespace hold as they do for the API.
+    // The routing rules of --http-namespace apply to the dashboard in the same way as to the API.
     private static PageAddress AddressOf(HttpContext http)
     {
         var address = PageAddress.Of(http.Request.Query);

@@ -8,14 +8,16 @@ using Swim.Node.Web.Screens;
 
 namespace Swim.Node.Web.Actions;
 
-/// <summary>Does what a dialog has sent, to each of its targets.</summary>
+/// <summary>Performs the action that a dashboard dialog has posted, such as a retry or a cancellation, on each of its targets.</summary>
 internal static class Deeds
 {
     private const int RateLimitWaitsMax = 10;
 
     private static readonly ParallelOptions AtOnce = new() { MaxDegreeOfParallelism = 16 };
 
-    /// <summary>Gives where to go next, or else the page that shows the failures and warnings.</summary>
+    /// <summary>
+    /// Returns the address to redirect to if everything succeeded. Otherwise, returns a page that shows the failures and warnings.
+    /// </summary>
     public static async Task<(PageAddress? Next, Page? Page)> RunAsync(Visit visit, PostedForm form)
     {
         var targets = form.Targets;

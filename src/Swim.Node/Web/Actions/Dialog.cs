@@ -2,36 +2,44 @@ using Swim.Node.Web.Screens;
 
 namespace Swim.Node.Web.Actions;
 
-/// <summary>Asks before an action, or tells where it has failed.</summary>
-/// <param name="Action">What is to be done.</param>
-/// <param name="Lines">All that it is done to. The form sends these, and never a filter, which may match others by then.</param>
+/// <summary>
+/// The model of a dashboard dialog. Before an action, it lists the targets and asks for confirmation. Afterward, it reports the targets for
+/// which the action failed.
+/// </summary>
+/// <param name="Action">The action to perform.</param>
+/// <param name="Lines">
+/// The action's targets. The form posts these targets instead of a filter, because a filter could match other runs by then.
+/// </param>
 internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines)
 {
-    /// <summary>Further lines are only counted, which keeps the page small.</summary>
+    /// <summary>The maximum number of lines to display. The remaining lines are only counted, which keeps the page small.</summary>
     public const int ShownMax = 1_000;
 
-    /// <summary>What will happen.</summary>
+    /// <summary>The description of what the action will do.</summary>
     public string Effect { get; init; } = Action.Effect;
 
-    /// <summary>What else to know.</summary>
+    /// <summary>Additional notes and warnings.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Null while it asks. Afterwards, how often it has worked; the lines are then those that failed.</summary>
+    /// <summary>
+    /// Null while the dialog asks for confirmation. Afterward, the number of targets that succeeded, and <c>Lines</c> then has only the
+    /// other targets.
+    /// </summary>
     public int? Done { get; init; }
 
-    /// <summary>How many of the lines are runs that a bulk action has left out, because they are outdated or no longer waiting.</summary>
+    /// <summary>The number of lines for runs that a bulk action skipped, because they are outdated or no longer waiting.</summary>
     public int Skipped { get; init; }
 
-    /// <summary>True where a cancel would start undos.</summary>
+    /// <summary>True if cancelling would start compensations.</summary>
     public bool HasUndos { get; init; }
 
-    /// <summary>The input of the run, for whoever approves or rejects it. It is empty in all other dialogs.</summary>
+    /// <summary>The run's input, which is shown to the person who approves or rejects it. It is empty in all other dialogs.</summary>
     public string InputJson { get; init; } = "";
 
     /// <summary>The rate limit that the user typed, if the dialog is shown again because the request was invalid.</summary>
     public string? TypedRate { get; init; }
 
-    /// <summary>Of the whole page, where it differs from that of the screen.</summary>
+    /// <summary>The HTTP status code of the page, or null to use the screen's status code.</summary>
     public int? Status { get; init; }
 
     public string Counted(int count) => Texts.Count(count, Action switch
@@ -43,10 +51,10 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     });
 }
 
-/// <summary>A target, its name and state, and what of it is touched or why that has failed.</summary>
+/// <summary>One row of a dialog: a target with its name and state. <c>Detail</c> says what the action affects or why it failed.</summary>
 internal sealed record DialogLine(Target Target, string Name, Look? Look, string Detail)
 {
-    /// <summary>The input of a run in one line.</summary>
+    /// <summary>A one-line summary of the run's input.</summary>
     public string Arguments { get; init; } = "";
 
     public string Key { get; init; } = "";

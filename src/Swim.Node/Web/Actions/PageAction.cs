@@ -7,12 +7,14 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Web.Actions;
 
-/// <summary>Something that a button does, after a dialog.</summary>
-/// <param name="Name">In the address.</param>
-/// <param name="Label">On the button.</param>
-/// <param name="Method">Of the API. Its role decides who sees the button.</param>
-/// <param name="Effect">What the dialog says will happen.</param>
-/// <param name="CallAsync">Does it to one target.</param>
+/// <summary>
+/// An action that a dashboard button performs after a confirmation dialog. The static fields of this type are the table of all actions.
+/// </summary>
+/// <param name="Name">The action's identifier in URLs and forms.</param>
+/// <param name="Label">The button's text.</param>
+/// <param name="Method">The name of the API method. The role that it requires determines who sees the button.</param>
+/// <param name="Effect">The dialog's description of what will happen.</param>
+/// <param name="CallAsync">Performs the action on one target.</param>
 internal sealed record PageAction(string Name, string Label, string Method, string Effect, Func<Visit, Target, PostedForm, Task> CallAsync)
 {
     public static readonly PageAction Retry = new(
@@ -134,19 +136,20 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
             visit.Visitor.Cluster.RemoveMemberAsync(new() { Member = target.Id, Force = form["force"].Length > 0 }).ResponseAsync)
     { IsDrastic = true };
 
-    /// <summary>Those for whole runs, in the order of their buttons.</summary>
+    /// <summary>The actions that apply to a whole run, in the order of their buttons.</summary>
     public static IReadOnlyList<PageAction> ForRuns { get; } =
         [Retry, RunNow, Approve, Reject, Signal, Pause, Resume, Cancel, ForceCancel, RollBack, Delete];
 
-    /// <summary>Those of them that also have a button in each row of a list to which they apply.</summary>
+    /// <summary>The actions that also get a button in each list row to which they apply.</summary>
     public static IReadOnlyList<PageAction> ForRows { get; } = [Retry, RunNow, Approve];
 
+    /// <summary>Returns true if the action is available for a run in its current state.</summary>
     public Func<WorkflowSummary, bool> AppliesTo { get; private init; } = static _ => false;
 
-    /// <summary>True where the part of a target is an event.</summary>
+    /// <summary>True if a target's <c>Part</c> is an event name.</summary>
     public bool IsForEvent { get; private init; }
 
-    /// <summary>True where it is a task, or the key of an effect.</summary>
+    /// <summary>True if a target's <c>Part</c> is a task, or the idempotency key of an effect.</summary>
     public bool IsForTask { get; private init; }
 
     public bool IsForSchedule { get; private init; }
@@ -157,13 +160,14 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     public bool TakesRate { get; private init; }
 
-    /// <summary>True where it ends or destroys something.</summary>
+    /// <summary>True if the action stops or destroys something.</summary>
     public bool IsDrastic { get; private init; }
 
     public static PageAction? Find(string name) =>
         ForRuns.Concat([Waive, Discard, PauseSchedule, ResumeSchedule, Trigger, PausePool, ResumePool, ChangeRate, RemoveMember])
             .FirstOrDefault(action => action.Name == name);
 
+    /// <summary>Creates a retry request. Without a form, the request is a dry run for the confirmation dialog.</summary>
     public static RetryWorkflowRequest RetryOf(Visit visit, Target target, PostedForm? form) => new()
     {
         Namespace = visit.Namespace,
@@ -175,7 +179,7 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         RequestId = form?.RequestId ?? "",
     };
 
-    /// <summary>True where its effects are taken back, so that none of its tasks may run again.</summary>
+    /// <summary>Returns true if the run's effects have been compensated, so that none of its tasks may run again.</summary>
     public static bool IsRolledBack(WorkflowSummary run) =>
         run is { State: WorkflowState.Failed or WorkflowState.Cancelled, Rollback: { Failed: 0, Undone: > 0 } };
 

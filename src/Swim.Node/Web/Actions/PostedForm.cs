@@ -4,16 +4,16 @@ using Swim.Node.Http;
 
 namespace Swim.Node.Web.Actions;
 
-/// <summary>What a form of the page has sent.</summary>
+/// <summary>The fields of a form that a dashboard page has posted.</summary>
 internal sealed class PostedForm(IFormCollection fields)
 {
     private static readonly FormOptions Limits =
         new() { ValueCountLimit = 2 * Dialog.ShownMax, ValueLengthLimit = RequestBody.BytesMax };
 
-    /// <summary>Empty where it is not there.</summary>
+    /// <summary>Returns a field's value, or an empty string if it is absent.</summary>
     public string this[string name] => fields[name] is [{ } text, ..] ? text : "";
 
-    /// <summary>Made with the form, so that sending it twice does no more than sending it once.</summary>
+    /// <summary>An idempotency key that is generated when the form is rendered, so that posting the form twice acts only once.</summary>
     public string RequestId => this["request"];
 
     public IReadOnlyList<Target> Targets => [.. fields["target"].Concat(PackedTargets).Distinct().Select(text => TargetOf(text ?? ""))];
@@ -33,7 +33,7 @@ internal sealed class PostedForm(IFormCollection fields)
             limit.MaxRequestBodySize = RequestBody.BytesMax;
         try
         {
-            // A middleware of the application may have read it.
+            // The hosting application's middleware may already have read the form.
             var read = http.Features.Get<IFormFeature>()?.Form;
             return new(read ?? await new FormFeature(http.Request, Limits).ReadFormAsync(http.RequestAborted).ConfigureAwait(false));
         }
@@ -50,7 +50,10 @@ internal sealed class PostedForm(IFormCollection fields)
             : Target.Read(text);
 }
 
-/// <summary>What an action is done to: a run or a schedule, and maybe one task or event of that run.</summary>
+/// <summary>
+/// The object of a dashboard action. <c>Id</c> identifies a run, schedule, pool or member, and <c>Part</c> optionally identifies a task or
+/// event of a run.
+/// </summary>
 internal sealed record Target(string Id, string Part = "")
 {
     public static Target Read(string text) => text.Split(':', 2) is [var id, var part] ? new(id, part) : new(text);

@@ -5,10 +5,12 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Actions;
 
-/// <summary>Finds out what an action would touch, for its dialog.</summary>
+/// <summary>
+/// Builds the confirmation dialog for the action in a dashboard URL, by finding out which targets the action would affect.
+/// </summary>
 internal static class Questions
 {
-    /// <summary>In one dialog. Their IDs fit the request size of 1 MB that many proxies allow.</summary>
+    /// <summary>The maximum number of targets in one dialog. Their IDs fit in the request size of 1 MB that many proxies allow.</summary>
     public const int TargetsMax = 20_000;
 
     private const int PageSize = 1_000;
@@ -21,7 +23,7 @@ internal static class Questions
     private const string OfChain = "This run has continued as a new run, so the action applies to the newest run of its chain.";
     private const string OfRetry = "Successful tasks don't run again, even if an on_failure or finally task reversed their work.";
 
-    /// <summary>Null where the address asks for no action, or the screen has nothing to do it to.</summary>
+    /// <summary>Returns null if the URL doesn't request an action, or the action doesn't belong to this screen.</summary>
     public static async Task<Dialog?> AskAsync(Visit visit, Screen screen)
     {
         if (PageAction.Find(visit.Address["do"]) is not { } action) return null;
@@ -145,7 +147,8 @@ internal static class Questions
         return new Dialog(action, [.. lines.Take(TargetsMax)]) { Notes = [.. notes.OfType<string>()], HasUndos = hasUndos };
     }
 
-    // The one that is named, or else all approvals. A child workflow method has events of its own.
+    // Returns a line for the named event or, if the name is empty, for every pending approval. A child workflow method has its own events,
+    // so the child is the target for those.
     private static IEnumerable<DialogLine> EventsOf(WorkflowSummary run, string name) =>
         from wait in run.Details?.Waits ?? []
         let target = new Target(wait.WorkflowId.Length > 0 ? wait.WorkflowId : run.WorkflowId, wait.Event)

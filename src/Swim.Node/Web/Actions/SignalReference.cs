@@ -2,7 +2,9 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Actions;
 
-/// <summary>Identifies a signal in links and forms by one string. Its name and its ID can both contain any separator.</summary>
+/// <summary>
+/// Encodes a signal's name and ID as one string for links and forms. Both parts are escaped, because either can contain any separator.
+/// </summary>
 internal static class SignalReference
 {
     public static string Format(UnreceivedEvent signal) => $"{Uri.EscapeDataString(signal.Name)}/{Uri.EscapeDataString(signal.EventId)}";

@@ -5,22 +5,28 @@ using Swim.Node.Web.Screens;
 
 namespace Swim.Node.Web.Graphs;
 
-/// <summary>What a box of a graph says, and where a click on it leads; nowhere in a plan.</summary>
+/// <summary>
+/// The content of one box in a dashboard graph. <c>Link</c> is the URL that a click opens, or null in the graph of a document that hasn't
+/// run.
+/// </summary>
 internal sealed record GraphBox(string Title, string Detail, Look Look, string? Link)
 {
-    /// <summary>True where it stands for many tasks.</summary>
+    /// <summary>True if the box represents several tasks.</summary>
     public bool IsFolded { get; init; }
 
     public bool IsChosen { get; init; }
 }
 
-/// <summary>Boxes and arrows with their places, in pixels. Steps go from left to right, or downward where that is too wide.</summary>
+/// <summary>
+/// The layout of a task graph on the dashboard: the positions of its boxes and arrows, in pixels. Dependency layers go from left to right,
+/// or from top to bottom if that would be too wide.
+/// </summary>
 internal sealed class Graph
 {
     public const int BoxWidth = 184, BoxHeight = 54;
     private const int StepGap = 40, Gap = 16, Margin = 8, PassageHeight = 2, TipLength = 7;
 
-    // A graph of this width can still be read when it is scaled down to the page.
+    // A graph of this width is still readable when it is scaled down to fit the page.
     private const int FittingWidthMax = 1_560;
 
     public Graph(IReadOnlyList<TaskGroup> groups, IReadOnlyList<GraphBox> boxes)
@@ -38,18 +44,18 @@ internal sealed class Graph
 
     public Size Size { get; }
 
-    /// <summary>True where the steps go downward. The two axes of <see cref="Arrows"/> must then be exchanged.</summary>
+    /// <summary>True if the layers go from top to bottom. The view must then swap the two axes of <see cref="Arrows"/>.</summary>
     public bool IsDownward { get; }
 
-    /// <summary>False where it has to be scrolled.</summary>
+    /// <summary>False if the graph is so wide that it must be scrolled.</summary>
     public bool Fits => Size.Width <= FittingWidthMax;
 
     public IReadOnlyList<(GraphBox Box, Point At)> Boxes { get; }
 
-    /// <summary>As data of SVG paths.</summary>
+    /// <summary>The arrows, as SVG path data.</summary>
     public IReadOnlyList<string> Arrows { get; }
 
-    /// <summary>Such as "1,000 × resize".</summary>
+    /// <summary>Returns the title of a group's box, such as "1,000 × resize".</summary>
     public static string TitleOf(TaskGroup group)
     {
         if (group.Tasks is [var only]) return only.Id;
@@ -60,7 +66,8 @@ internal sealed class Graph
             : $"{count} tasks";
     }
 
-    // The steps follow each other on the first axis.
+    // Returns a rectangle for each box, and then for each waypoint of an arrow that crosses a layer. The layers follow each other along the
+    // X axis; a downward graph swaps the axes afterward.
     private static List<Rectangle> PlacesOf(Lanes lanes, int boxes, int length, int breadth)
     {
         return
@@ -75,7 +82,7 @@ internal sealed class Graph
     private static Size SizeOf(List<Rectangle> places) =>
         new(places.Max(static place => place.Right) + Margin, places.Max(static place => place.Bottom) + Margin);
 
-    // It bends only between steps. At a box it ends with a tip, and through a passage it goes straight on.
+    // An arrow curves only between layers. It ends with an arrowhead at a box, and continues straight through a waypoint.
     private static string PathOf(Rectangle from, Rectangle to, bool endsAtBox)
     {
         var (y1, y2, middle) = (from.Y + (from.Height / 2), to.Y + (to.Height / 2), (from.Right + to.X - TipLength) / 2);

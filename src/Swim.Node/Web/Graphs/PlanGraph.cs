@@ -3,10 +3,10 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Graphs;
 
-/// <summary>The graph of a document that has not run: its top-level tasks with their tools.</summary>
+/// <summary>Builds the dashboard's graph for a workflow document that hasn't run. It shows the top-level tasks with their tools.</summary>
 internal static class PlanGraph
 {
-    /// <summary>Null where the node is too old to give a plan.</summary>
+    /// <summary>Returns null if the plan is empty, which means that the node is too old to provide one.</summary>
     public static Graph? Draw(IReadOnlyList<PlannedTask> plan)
     {
         var top = plan.Where(static task => !task.Path.Contains('/', StringComparison.Ordinal)).ToDictionary(static task => task.Path);

@@ -5,17 +5,18 @@ using Swim.V1;
 namespace Swim.Node.Web.Graphs;
 
 /// <summary>
-/// Who reaches whom: the members that the answering node reaches on one circle, with their links, and all others on a second. Nobody
-/// here can ask those, so they may be down or may be working on their own.
+/// The layout of the dashboard's connectivity diagram. The members that the responding node can reach are on one circle, with the links
+/// between them, and the unreachable members are on a second circle. Those members can't be queried, so they may be down or on the other
+/// side of a network partition.
 /// </summary>
 internal sealed class ReachPicture
 {
     public const int Height = 300, SideWidth = 340, Gap = 60, Radius = 100;
 
-    /// <summary>On one circle.</summary>
+    /// <summary>The maximum number of members on one circle.</summary>
     public const int ShownMax = 24;
 
-    // Among more, the links that work would hide those that do not.
+    // With more members, direct links are hidden, because they would obscure the broken links.
     private const int AllLinksMax = 10;
 
     private readonly IReadOnlyDictionary<string, NodeReport> _reports;
@@ -46,10 +47,12 @@ internal sealed class ReachPicture
 
     public IReadOnlyList<(Member Member, Point At)> Far { get; }
 
-    /// <summary>The way is direct, indirect or broken: the worse of the two directions.</summary>
+    /// <summary>
+    /// The links between reachable members. The route is "direct", "indirect" or "broken", whichever is the worse of the two directions.
+    /// </summary>
     public IReadOnlyList<(Point From, Point To, string Way)> Links { get; }
 
-    /// <summary>What a member says of the others, in words.</summary>
+    /// <summary>Describes which members a member reports that it can't reach directly.</summary>
     public static string TextOf(NodeReport report) => report.Problem.Length > 0 ? report.Problem
         : report.Troubled.Count == 0 ? "All, directly"
         : string.Join(". ", report.Troubled.GroupBy(WordsFor).Select(static same =>

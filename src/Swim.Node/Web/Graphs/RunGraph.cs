@@ -3,10 +3,13 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Graphs;
 
-/// <summary>The graph of a run, with the state of each box. A loop is one box, which tells how far its child is.</summary>
+/// <summary>
+/// Builds the dashboard's graph for a run, with the state of each box. A loop is a single box that shows the progress of its child
+/// workflow.
+/// </summary>
 internal static class RunGraph
 {
-    // Each costs two calls.
+    // The number of child workflows to read is limited, because each costs two API calls.
     private const int ChildrenMax = 12;
     private const int FirstTasks = 20;
 
@@ -50,7 +53,8 @@ internal static class RunGraph
         return string.Join(", ", new[] { progress, failures }.OfType<string>().DefaultIfEmpty(look.Word));
     }
 
-    // The counts come from the child's line in lists, and the names from its first tasks: neither grows with the loop.
+    // The counts come from the child's summary, and its first tasks show whether it is a loop. The cost of neither grows with the size of
+    // the loop.
     private static async Task<GraphBox> WithChildAsync(Visit visit, GraphBox box, string id)
     {
         var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = id, PageSize = FirstTasks };

@@ -3,12 +3,16 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Graphs;
 
-/// <summary>The tasks that one box stands for. Its ID is that of the first.</summary>
+/// <summary>
+/// The tasks that one box of a graph represents. <c>Id</c> is the ID of the first task, and <c>After</c> lists the groups that this group
+/// depends on.
+/// </summary>
 internal sealed record TaskGroup(string Id, IReadOnlyList<V1.Task> Tasks, IReadOnlyList<string> After) : IBox;
 
 /// <summary>
-/// Folds tasks until their graph is small enough to be read and drawn at once: the elements of a loop, then the tasks of one tool in one
-/// step, then whole steps. Arrows only lead to later steps, so no folding makes a cycle.
+/// Collapses a workflow's tasks into groups until its graph is small enough to read and quick to draw. It first tries to merge the elements
+/// of a loop, then the tasks that have the same tool and dependency layer, and finally whole bands of layers. Arrows lead only to later
+/// layers, so merging never creates a cycle.
 /// </summary>
 internal static class TaskGroups
 {
@@ -25,13 +29,13 @@ internal static class TaskGroups
         return [.. bands.Select((band, at) => new TaskGroup(band[0].Id, band, at == 0 ? [] : [bands[at - 1][0].Id]))];
     }
 
-    /// <summary>The ID without the number of its element: resize for resize.17.</summary>
+    /// <summary>Returns the ID without its loop element number, such as "resize" for "resize.17".</summary>
     public static string StemOf(string id) =>
         id.LastIndexOf('.') is > 0 and var dot && dot + 1 < id.Length && !id.AsSpan(dot + 1).ContainsAnyExceptInRange('0', '9')
             ? id[..dot]
             : id;
 
-    /// <summary>Lower for a task that needs a look sooner.</summary>
+    /// <summary>Returns a sort key that is lower for tasks that need attention sooner.</summary>
     public static int RankOf(V1.Task task) => task.State switch
     {
         TaskState.Failed => 0,
@@ -43,7 +47,7 @@ internal static class TaskGroups
         _ => 6,
     };
 
-    // The largest workflows are loops, and most of those have no arrows.
+    // The shortcut matters because the largest workflows are loops, and most loops have no dependencies.
     private static int[] StepsOf(IReadOnlyList<V1.Task> tasks)
     {
         if (tasks.All(static task => task.DependsOn.Count == 0)) return new int[tasks.Count];
@@ -51,7 +55,7 @@ internal static class TaskGroups
         return [.. tasks.Select((_, at) => steps[at])];
     }
 
-    // Null where too much is left.
+    // Groups the tasks by a key. Returns null if the resulting graph is still too large.
     private static List<TaskGroup>? Fold(IReadOnlyList<V1.Task> tasks, Func<int, (int Step, string Name)> keyOf)
     {
         if (Enumerable.Range(0, tasks.Count).Select(keyOf).Distinct().Skip(BoxesMax).Any()) return null;

@@ -3,9 +3,11 @@ using EventWait = Swim.V1.EventWait;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>Tells the waits that a person is to answer from the others.</summary>
+/// <summary>Distinguishes waits for a person's approval from waits for other events.</summary>
 internal static class Approvals
 {
-    /// <summary>A node before version 0.5 does not say, and then the name of the event tells.</summary>
+    /// <summary>
+    /// Returns true if the wait is for an approval. Nodes before version 0.5 don't report that, so it is inferred from the event's name.
+    /// </summary>
     public static bool Has(EventWait wait) => wait.HasApproval ? wait.Approval : AwaitedEvent.IsApproval(wait.Event);
 }

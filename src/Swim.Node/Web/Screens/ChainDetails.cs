@@ -3,7 +3,9 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>The chain of a run that has continued as a new run, or that continues an earlier run.</summary>
+/// <summary>
+/// The dashboard's view of a run's chain. A chain is a series of runs of a workflow method, in which each run continued as the next.
+/// </summary>
 /// <param name="Position">The run's number, and the IDs of the related runs.</param>
 /// <param name="Newest">The newest run. It is null unless this run has continued and the newest run can be read.</param>
 internal sealed record ChainDetails(WorkflowChain Position, WorkflowSummary? Newest)

@@ -3,7 +3,10 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>The members, who reaches whom, the ring, and what ran twice.</summary>
+/// <summary>
+/// The data for the dashboard's Cluster screen: each member's report, the connectivity diagram, the hash ring, and the tasks that ran
+/// twice.
+/// </summary>
 internal sealed record ClusterScreen(
     IReadOnlyDictionary<string, NodeReport> Reports, ReachPicture Reach, Answer<GetRingResponse> Ring, Answer<ListMergesResponse> Merges)
     : Screen("Cluster", "cluster")

@@ -18,7 +18,7 @@ public sealed record Look(string Word, string Tone, string Icon)
     internal static readonly Look Cancelled = new("Cancelled", "calm", "stop"), Paused = new("Paused", "calm", "pause");
     internal static readonly Look Pending = new("Pending", "calm", "ring");
 
-    /// <summary>A concern says more than "running".</summary>
+    /// <summary>Returns the style for a run. A concern, such as a pending approval, takes precedence over the plain "Running".</summary>
     internal static Look Of(WorkflowSummary run) => run.Details?.Concerns.Where(static one => one != RunConcern.Failed).ToList() switch
     {
         { } all when !run.Paused && all.Contains(RunConcern.Blocked) => Of(RunConcern.Blocked),

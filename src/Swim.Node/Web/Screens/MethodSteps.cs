@@ -3,9 +3,9 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>The steps of a workflow method that an address asks for.</summary>
-/// <param name="Listed">One page of them.</param>
-/// <param name="Chosen">The step that the address names as its task, with its whole values. It is null if there is none.</param>
+/// <summary>The steps of a workflow method that the dashboard's run screen shows, as selected by the URL.</summary>
+/// <param name="Listed">One page of steps.</param>
+/// <param name="Chosen">The step that the URL's <c>task</c> parameter selects, with its values in full, or null if there is none.</param>
 internal sealed record MethodSteps(Answer<ListStepsResponse> Listed, StepDetails? Chosen)
 {
     public const int PageSize = 100;
@@ -27,10 +27,10 @@ internal sealed record MethodSteps(Answer<ListStepsResponse> Listed, StepDetails
         return new MethodSteps(listed, chosen.Value?.Steps.FirstOrDefault());
     }
 
-    /// <summary>Returns "open", "failed", or an empty text for all steps.</summary>
+    /// <summary>Returns "open", "failed", or an empty string for all steps.</summary>
     public static string FilterOf(PageAddress address) => address["steps"].ToLowerInvariant() is ("open" or "failed") and var name ? name : "";
 
-    /// <summary>Returns the address of the page that has a step among its neighbours.</summary>
+    /// <summary>Returns the URL of the page that shows a step together with its neighbors.</summary>
     public static string LinkTo(PageAddress here, int step)
     {
         const int StepsBefore = 2;

@@ -3,7 +3,10 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>Presents a request like a call, with its payload as the arguments and its reply as the result.</summary>
+/// <summary>
+/// Presents a request step of a workflow method like a call, with its payload as the arguments and its reply as the result. A request is a
+/// signal for which the sender waits for a reply.
+/// </summary>
 internal static class RequestSteps
 {
     /// <summary>Returns true if the step received a signal that the method has replied to. Only a reply gives a wait an error.</summary>

@@ -5,11 +5,13 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>One run. Of its parts it has those that the chosen tab shows.</summary>
-/// <param name="Run">With all its tasks.</param>
-/// <param name="Summary">Its line in lists, which decides the buttons.</param>
-/// <param name="Steps">The tasks that somebody has written.</param>
-/// <param name="Sentence">Why it has failed, or what it waits for.</param>
+/// <summary>
+/// The data for the dashboard screen that shows one run. The optional properties are loaded only for the tab that displays them.
+/// </summary>
+/// <param name="Run">The workflow, with all its tasks.</param>
+/// <param name="Summary">The run's list entry, which determines the available buttons.</param>
+/// <param name="Steps">The tasks that the workflow's author wrote, without those that the client generated.</param>
+/// <param name="Sentence">The headline that explains why the run failed or what it is waiting for.</param>
 internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnlyList<V1.Task> Steps, string Sentence)
     : Screen(Run.Name, "")
 {
@@ -25,12 +27,12 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
 
     public Answer<GetInputResponse>? Input { get; private init; }
 
-    /// <summary>It is null unless this is the run of a workflow method.</summary>
+    /// <summary>The status of the workflow method, or null if the run isn't a workflow method.</summary>
     public Answer<GetWorkflowStatusResponse>? Method { get; private init; }
 
     public MethodSteps? MethodSteps { get; private init; }
 
-    /// <summary>It is null unless the run has continued as a new run, or continues an earlier run.</summary>
+    /// <summary>The run's chain, or null unless the run has continued as a new run or continues an earlier run.</summary>
     public ChainDetails? Chain { get; private init; }
 
     public bool IsJob => Steps is [{ Id: Jobs.TaskId }];
@@ -63,7 +65,8 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
         return screen with { History = await Answer.OfAsync(history).ConfigureAwait(false) };
     }
 
-    // The two were read at different moments, maybe from different owners. Details of another state would contradict the run.
+    // The run and its list entry were read at different times, possibly from different owners. The entry's details are dropped if its state
+    // differs, because they would contradict the run.
     private static WorkflowSummary SummaryOf(Workflow run, WorkflowSummary? listed) => new()
     {
         WorkflowId = run.WorkflowId,
@@ -78,7 +81,7 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
         Details = listed?.State == run.State ? listed.Details : null,
     };
 
-    // Without a choice it shows the task that one would look for first.
+    // If the URL selects no task, the default is the first failed task, or the only task.
     private string? ChosenTask(Visit visit) => visit.Address["task"] is [_, ..] asked
         ? asked
         : Summary.Details?.Failure?.Task ?? (Steps is [var only] ? only.Id : null);
@@ -96,7 +99,7 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
         };
     }
 
-    // A step of one task is shown as that task, with its attempts and its log.
+    // A step that consists of a single task is shown as that task, with its attempts and its log.
     private async Task<RunScreen> WithStepsAsync(Visit visit)
     {
         var steps = await MethodSteps.ReadAsync(visit, Run.WorkflowId).ConfigureAwait(false);

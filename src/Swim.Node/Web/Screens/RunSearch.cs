@@ -5,16 +5,21 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>The filter in an address, as a request for lists. The owners do the search.</summary>
+/// <summary>
+/// Converts the filter and search text in a dashboard URL to a list request, and reads pages of the matching runs. The search text is tried
+/// as a job key, then as an ID prefix, and finally as part of a name.
+/// </summary>
 internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
 {
-    // As many as the page shows. Among many runs, some ID begins with any year or short word.
+    // An ID prefix must have as many digits as the dashboard shows. Among many runs, almost any year or short word would match some ID.
     private const int IdDigitsMin = 8, IdDigits = 32;
 
-    /// <summary>The fields of an address that narrow the list.</summary>
+    /// <summary>The query parameters that filter the list.</summary>
     public static readonly string[] Fields = ["q", "state", "needs", "key", "label", "error", "tool", "code", "since", "until"];
 
-    /// <summary>In the order in which a job meets them. The field <c>state</c> takes their names too.</summary>
+    /// <summary>
+    /// The activities in the order in which a job goes through them. The <c>state</c> parameter also accepts their names.
+    /// </summary>
     public static readonly WorkflowActivity[] Activities =
     [
         WorkflowActivity.Scheduled, WorkflowActivity.Queued, WorkflowActivity.Running, WorkflowActivity.Retrying, WorkflowActivity.Waiting,
@@ -116,14 +121,14 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     private static async Task<bool> IsKeyAsync(Visit visit, string text) =>
         await IdOfAsync(visit, text).ConfigureAwait(false) is not null || await HasRunsAsync(visit, text).ConfigureAwait(false);
 
-    // Looking up a reusable key finds only its open job, so this needs a list.
+    // Looking up a reusable key finds only its open job, so finished runs need a list request.
     private static async Task<bool> HasRunsAsync(Visit visit, string text)
     {
         var listing = visit.Visitor.Workflows.ListWorkflowsAsync(new() { Namespace = visit.Namespace, Key = text, PageSize = 1 });
         return (await Answer.OfAsync(listing).ConfigureAwait(false)).Value?.Workflows is [var run] && run.Key == text;
     }
 
-    // A key comes first, then the beginning of an ID. Null where the text is neither.
+    // Returns the ID of the run with this key, or else the text itself if it is the prefix of an existing ID, or else null.
     private static async Task<string?> IdOfAsync(Visit visit, string text)
     {
         var api = visit.Visitor.Workflows;
@@ -139,7 +144,7 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         return OlderNodes.HasTimeFilter(asked) && !page.FilteredByTime ? throw NodeTooOld() : page;
     }
 
-    // 'swim ui' may ask an older node, which passes over the conditions that it does not know.
+    // 'swim ui' may be connected to an older node, which ignores filters that it doesn't know.
     private bool IsMatch(WorkflowSummary run) => run.Name.Contains(request.NamePart, StringComparison.OrdinalIgnoreCase)
         && (request.Activities.Count == 0 || request.Activities.Contains(run.Activity))
         && (request.Key.Length == 0 || request.Key == run.Key)

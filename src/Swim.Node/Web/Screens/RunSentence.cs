@@ -4,13 +4,16 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>The one sentence on top of a run: why it has failed, or what it waits for.</summary>
+/// <summary>
+/// Composes the sentence at the top of the dashboard's run screen, which gives the run's outcome, the reason for its failure, or what it is
+/// waiting for.
+/// </summary>
 internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary summary, IReadOnlyList<V1.Task> steps)
 {
     private const int MessageLengthMax = 200;
     private const int DepthMax = 4;
 
-    // What a person can mend comes first.
+    // The wait reasons that are worth a headline, in order of priority. Reasons that a person can fix come first.
     private static readonly WaitReason[] Telling =
     [
         WaitReason.Paused, WaitReason.NoMember, WaitReason.Breaker, WaitReason.Majority, WaitReason.NotReady, WaitReason.Planner,
@@ -19,7 +22,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
 
     private string Took => visit.Clock.Took(run.CreatedUnixMs, run.FinishedUnixMs);
 
-    // The week for which a job was delayed is not what it took.
+    // For a job, only the execution time counts, and not the time for which the job was delayed.
     private string SuccessTook => run.Method is null && steps is [{ Id: Jobs.TaskId, StartedUnixMs: > 0 } job]
         ? visit.Clock.Took(job.StartedUnixMs, job.FinishedUnixMs)
         : Took;
@@ -43,7 +46,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
 
     private static string Because(string code, string message) => $"{code}: {Texts.FirstLine(message, MessageLengthMax)}".TrimEnd(' ', ':');
 
-    // The run's own cause follows in full.
+    // If the method itself is blocked, the page shows the full cause below the headline.
     private static string OfBlock(FirstFailure block) => block switch
     {
         { Task: [_, ..] } => $"{block.Task} is blocked by {Because(block.Code, block.Message)}",
@@ -81,7 +84,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
         return running.Count == 0 ? progress : $"Running {Texts.Some(running, running.Count, 3)}; {progress}";
     }
 
-    // Null where it gets on by itself.
+    // Explains what the run is waiting for, following child workflows if necessary. Returns null if the run is making progress.
     private async Task<string?> OfWaitAsync()
     {
         if (summary.Details?.Waits.FirstOrDefault(Approvals.Has) is { } approval)
@@ -116,7 +119,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
         return told.Value?.Tasks is [{ UntilUnixMs: > 0 and var untilMs }] ? $". It times out at {When(untilMs)}" : "";
     }
 
-    // The node's own text has the time in UTC.
+    // The node's explanation has the time in UTC, so it is reworded in the user's time zone.
     private string TextOf(TaskExplanation wait)
     {
         if (wait is not { Reason: WaitReason.Event, UntilUnixMs: > 0 }) return wait.Text;

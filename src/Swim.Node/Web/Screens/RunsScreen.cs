@@ -5,14 +5,17 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>The first screen: what needs a person, the last 15 minutes, and the runs that match the filter.</summary>
+/// <summary>
+/// The data for the dashboard's home screen: the runs that need attention, the activity of the last 15 minutes, and the runs that match the
+/// filter.
+/// </summary>
 internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<ListWorkflowsResponse> List, bool IsFiltered)
     : Screen("Runs", "")
 {
     private const int PageSize = 30;
     private const int BlockedShown = 5;
 
-    /// <summary>The newest runs that are blocked. A filtered screen has none.</summary>
+    /// <summary>The newest blocked runs. The list is empty if a filter is active.</summary>
     public IReadOnlyList<WorkflowSummary> Blocked { get; private init; } = [];
 
     public long BlockedCount => Overview.Value?.Concerns.FirstOrDefault(static count => count.Concern == RunConcern.Blocked)?.Workflows ?? 0;

@@ -3,7 +3,10 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>A page of schedules, each with its last run, and maybe one of them in full.</summary>
+/// <summary>
+/// The data for the dashboard's Schedules screen: one page of schedules with their last runs, and optionally the details of a selected
+/// schedule.
+/// </summary>
 internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList<WorkflowSummary?> LastRuns)
     : Screen("Schedules", "schedules")
 {
@@ -21,7 +24,7 @@ internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList
             .ConfigureAwait(false);
         if (search.Length > 0 && !list.FilteredByName) throw ApiErrors.Invalid("Searching schedules needs a node of version 0.6 or later.");
         var lastRuns = new List<WorkflowSummary?>();
-        // One after the other: a node gathers only so many lists at once.
+        // The requests are sequential, because a node limits the number of concurrent list requests.
         foreach (var id in list.Schedules.Select(static one => one.LastRunId.Length > 0 ? one.LastRunId : one.LastWorkflowId))
             lastRuns.Add(id.Length == 0 ? null : await visit.SummaryAsync(id).ConfigureAwait(false));
         var screen = new SchedulesScreen(list, lastRuns);

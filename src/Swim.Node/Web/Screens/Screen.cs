@@ -5,14 +5,16 @@ using Swim.Node.Http;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>What the main part of a page shows, all of it read before anything is drawn.</summary>
-/// <param name="Title">Of the browser's tab.</param>
-/// <param name="Section">The entry of the navigation that it belongs to: the field <c>view</c> of its address.</param>
+/// <summary>
+/// The base type for the data that the main part of a dashboard page shows. A screen loads all its data before rendering starts.
+/// </summary>
+/// <param name="Title">The title of the browser tab.</param>
+/// <param name="Section">The navigation entry to highlight, which is the URL's <c>view</c> parameter.</param>
 internal abstract record Screen(string Title, string Section)
 {
     public int Status { get; init; } = StatusCodes.Status200OK;
 
-    /// <summary>The screen at the visit's address, or the one that says why not.</summary>
+    /// <summary>Loads the screen that the URL selects, or returns a <c>ProblemScreen</c> if that fails.</summary>
     public static async Task<Screen> LoadAsync(Visit visit)
     {
         try
@@ -36,10 +38,10 @@ internal abstract record Screen(string Title, string Section)
     }
 }
 
-/// <summary>In the place of a screen that cannot be read.</summary>
+/// <summary>The error screen that replaces a screen that couldn't be loaded.</summary>
 internal sealed record ProblemScreen(V1.Error Error, string Section) : Screen("Error", Section);
 
-/// <summary>The form for a token.</summary>
+/// <summary>The login form, which asks for a token.</summary>
 internal sealed record LoginScreen : Screen
 {
     public LoginScreen(PageAddress next, string? refusal)
@@ -49,7 +51,7 @@ internal sealed record LoginScreen : Screen
         if (refusal is not null) Status = StatusCodes.Status403Forbidden;
     }
 
-    /// <summary>What was asked for.</summary>
+    /// <summary>The page to open after a successful login.</summary>
     public PageAddress Next { get; }
 
     public string? Refusal { get; }

@@ -3,8 +3,9 @@ using Swim.V1;
 namespace Swim.Node.Web.Screens;
 
 /// <summary>
-/// Groups steps into table rows. An entity opens a wait for each of its signal names and cancels most of them, so adjacent cancelled waits
-/// share a row. Otherwise they would crowd out the signals that it received.
+/// Groups a workflow method's steps into table rows for the dashboard. An entity (a long-lived method that handles signals) opens a wait
+/// for each of its signal names and cancels most of them. Adjacent cancelled waits share a row, so that they don't crowd out the signals
+/// that were received.
 /// </summary>
 internal static class StepGroups
 {

@@ -6,7 +6,10 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>The form for a document, with its errors at their lines or with its plan.</summary>
+/// <summary>
+/// The dashboard's form for submitting a workflow document. After validation, it shows either the errors with their source lines, or a
+/// graph of the tasks.
+/// </summary>
 internal sealed record SubmitScreen() : Screen("Submit", "submit")
 {
     private const int LinesAround = 1, LineLengthMax = 200;
@@ -17,18 +20,21 @@ internal sealed record SubmitScreen() : Screen("Submit", "submit")
 
     public string Key { get; private init; } = "";
 
-    /// <summary>Null before the first check.</summary>
+    /// <summary>The result of validating the document, or null before the form is first posted.</summary>
     public ValidateWorkflowResponse? Verdict { get; private init; }
 
     public Graph? Plan { get; private init; }
 
-    /// <summary>Why it could not be checked or submitted; else empty.</summary>
+    /// <summary>The reason that validation or submission failed, or an empty string.</summary>
     public string Refusal { get; private init; } = "";
 
-    /// <summary>Gives the address of the new run, or else the form again.</summary>
+    /// <summary>
+    /// Validates the posted document, and submits it if that was requested. Returns the address of the new run, or else the form to show
+    /// again.
+    /// </summary>
     public static async Task<(PageAddress? Next, Page? Page)> ActAsync(Visit visit, PostedForm form)
     {
-        // Browsers send each line break as CR LF, which would change the texts of the document.
+        // Browsers send each line break as CR LF, which would change multiline strings in the document.
         var document = form["document"].Replace("\r\n", "\n", StringComparison.Ordinal);
         var screen = new SubmitScreen { Document = document, Input = form["input"].Trim(), Key = TypedName.Parse(form["key"]) };
         screen = await screen.CheckAsync(visit).ConfigureAwait(false);
@@ -46,14 +52,14 @@ internal sealed record SubmitScreen() : Screen("Submit", "submit")
             : (null, new Page(screen with { Refusal = stored.Why, Status = stored.Problem!.Status }, visit));
     }
 
-    /// <summary>The line of a problem and its neighbours, by their numbers from 1.</summary>
+    /// <summary>Returns the line of a problem and its neighbors, with their one-based numbers.</summary>
     public IEnumerable<(int Number, string Text)> LinesAt(Problem problem) =>
         Lines.Index().Skip(problem.Line - 1 - LinesAround).TakeWhile(line => line.Index < problem.Line + LinesAround)
             .Select(static line => (line.Index + 1, Texts.Cut(line.Item, LineLengthMax)));
 
     private string[] Lines => field ??= Document.Split('\n');
 
-    // A double click starts one run. Going back and changing the form starts another.
+    // The key makes a double-click start only one run. It includes the content, so going back and editing the form starts a new run.
     private static string KeyOf(PostedForm form, string content) =>
         form.RequestId.Length == 0 ? "" : $"page-{form.RequestId}-{StableHash.Of(content):x}";
 

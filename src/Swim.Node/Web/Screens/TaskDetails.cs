@@ -2,11 +2,11 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>One task, with the arguments and the log of one of its attempts.</summary>
-/// <param name="Path">Through the children, from the run that is shown.</param>
-/// <param name="Found">The run with that task alone.</param>
-/// <param name="Arguments">With each secret as its name.</param>
-/// <param name="Log">Also tells which attempt is shown.</param>
+/// <summary>The dashboard's details for one task, with the arguments and the log of one of its attempts.</summary>
+/// <param name="Path">The task's path from the displayed run, through any child workflows.</param>
+/// <param name="Found">The workflow, filtered to this task.</param>
+/// <param name="Arguments">The attempt's arguments, in which secrets appear only by name.</param>
+/// <param name="Log">The attempt's log, which also identifies the attempt.</param>
 internal sealed record TaskDetails(string Path, Answer<Workflow> Found, Answer<GetInputResponse> Arguments, Answer<GetLogsResponse> Log)
 {
     public V1.Task? Task => Found.Value?.Tasks.FirstOrDefault();

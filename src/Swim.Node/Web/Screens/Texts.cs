@@ -7,10 +7,10 @@ using Swim.Node.Drawing;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>Numbers, lists and JSON for people. Nothing here is markup: the views escape all of it.</summary>
+/// <summary>Formats numbers, lists and JSON for the dashboard. The results are plain text, which the views escape.</summary>
 internal static partial class Texts
 {
-    /// <summary>Of one value on a page.</summary>
+    /// <summary>The maximum length of one value on a page.</summary>
     private const int LengthMax = 64 * 1024;
 
     private const int DepthMax = 128;
@@ -22,26 +22,28 @@ internal static partial class Texts
 
     public static string Count(long count, string noun) => $"{Number(count)} {noun}{(count == 1 ? "" : "s")}";
 
-    /// <summary>The first few of so many names.</summary>
+    /// <summary>Returns the first few names, followed by the number of remaining names.</summary>
     public static string Some(IEnumerable<string> names, int count, int most) =>
         string.Join(", ", names.Take(most)) + (count > most ? $" and {Number(count - most)} more" : "");
 
-    /// <summary>No character is cut in two.</summary>
+    /// <summary>Truncates text and adds an ellipsis, without splitting a surrogate pair.</summary>
     public static string Cut(string text, int length) =>
         text.Length <= length ? text : $"{text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1)}…";
 
     public static string FirstLine(string text, int length) => Cut(text.Split('\n', 2)[0].Trim(), length);
 
-    /// <summary>The subject of a sentence about a task. Nobody has chosen the ID that the task of a job has.</summary>
+    /// <summary>Returns how a sentence refers to a task. A job's only task has a generated ID, so it is called "The job".</summary>
     public static string TaskName(string path) => path == Jobs.TaskId ? "The job" : path;
 
-    /// <summary>What stands before a remark on a task. A job has only one, so nothing does.</summary>
+    /// <summary>Returns the prefix for a remark about a task. A job has only one task, so its prefix is empty.</summary>
     public static string Prefix(string path) => path is Jobs.TaskId or "" ? "" : $"{path}: ";
 
-    /// <summary>The arguments of a wait with "3 days", where the C# client has written milliseconds.</summary>
+    /// <summary>
+    /// Replaces the milliseconds that the C# client writes in a wait's arguments with a readable duration, such as "3 days".
+    /// </summary>
     public static string WithWaitInWords(string json) => TimeOfWait().Replace(json, InWords);
 
-    /// <summary>The same for the input of a delayed job.</summary>
+    /// <summary>Replaces the milliseconds in the input of a delayed job with a readable duration.</summary>
     public static string WithDueInWords(string json) => DelayOfJob().Replace(json, InWords);
 
     public static string Json(string json)
@@ -49,7 +51,7 @@ internal static partial class Texts
         if (json.Length > LengthMax) return $"{Cut(json, LengthMax)}\n\nTruncated from {Count(json.Length, "character")}.";
         try
         {
-            // Indenting deep nesting makes much of little.
+            // Indenting deeply nested JSON can multiply its size.
             var indented = JsonSerializer.Serialize(JsonElement.Parse(json, new() { MaxDepth = DepthMax }), Indented);
             return indented.Length > 4 * LengthMax ? json : indented;
         }

@@ -4,7 +4,9 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>One page of a run's tasks, each with the times in which it waited and ran.</summary>
+/// <summary>
+/// The data for the dashboard's timeline chart: one page of a run's tasks, each with a bar that shows when the task waited and when it ran.
+/// </summary>
 internal sealed class Timeline
 {
     public const int PageSize = 50;
@@ -18,7 +20,7 @@ internal sealed class Timeline
         (_visit, _run) = (visit, run);
         (Count, From) = (tasks.Count, Math.Min(visit.Address.Number("from"), Math.Max(0, tasks.Count - 1)));
         EndMs = Math.Max(run.CreatedUnixMs + 1, run.FinishedUnixMs > 0 ? run.FinishedUnixMs : visit.Clock.NowMs);
-        // Where they fill several pages, those that need a look come first.
+        // If the tasks fill several pages, the tasks that need attention come first.
         IEnumerable<V1.Task> ordered = tasks.Count > PageSize ? tasks.OrderBy(TaskGroups.RankOf) : tasks;
         var shown = ordered.Skip(From).Take(PageSize).ToList();
         var awaited = shown.SelectMany(static task => task.DependsOn).ToHashSet(StringComparer.Ordinal);
@@ -40,7 +42,7 @@ internal sealed class Timeline
         if (task.Attempt == 0 && task.Attempts.Count == 0 && !IsReady(task, before)) return [];
         var (parts, at) = (new List<BarPart>(), before.Select(static one => one.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
         var hasOwnTimes = task.StartedUnixMs > 0 && task.State is not (TaskState.Pending or TaskState.RetryWait);
-        // Of an attempt that another has followed, only the end is stored.
+        // Only the end time of an earlier attempt is stored, so its segment includes the wait before it.
         foreach (var past in task.Attempts.Where(one => !hasOwnTimes || !IsCurrent(one, task)).OrderBy(static one => one.FinishedUnixMs))
             Add("earlier", past.FinishedUnixMs, $"Attempt {past.Attempt} on {_visit.NameOf(past.Executor)}, {past.Error?.Code}");
         var end = task.FinishedUnixMs > 0 ? task.FinishedUnixMs : EndMs;
@@ -71,9 +73,11 @@ internal sealed class Timeline
     private double PercentOf(long unixMs) => Math.Clamp(100.0 * (unixMs - _run.CreatedUnixMs) / (EndMs - _run.CreatedUnixMs), 0, 100);
 }
 
-/// <summary>A part of a task's bar, in percent of the run's time.</summary>
-/// <param name="Kind">waiting; earlier, for a past attempt with the wait before it; or the tone of the task's state.</param>
-/// <param name="From">Its beginning.</param>
-/// <param name="To">Its end.</param>
-/// <param name="Title">The same in words.</param>
+/// <summary>A segment of a task's bar in the timeline.</summary>
+/// <param name="Kind">
+/// The CSS class: "waiting", "earlier" for a past attempt including the wait before it, or the tone of the task's state.
+/// </param>
+/// <param name="From">The start, as a percentage of the run's duration.</param>
+/// <param name="To">The end, as a percentage of the run's duration.</param>
+/// <param name="Title">The tooltip.</param>
 internal sealed record BarPart(string Kind, double From, double To, string Title);

@@ -3,7 +3,9 @@ using Swim.V1;
 
 namespace Swim.Node.Web.Screens;
 
-/// <summary>Pools with their workers and the tasks that wait for them; limits and breakers.</summary>
+/// <summary>
+/// The data for the dashboard's Workers screen: each pool with its workers and waiting tasks, and the state of limits and circuit breakers.
+/// </summary>
 internal sealed record WorkersScreen(
     IReadOnlyList<PoolLine> Pools, Answer<GetOverviewResponse> Overview, Answer<GetReportsResponse> Reports, NamespaceStatus? Limits)
     : Screen("Workers", "workers")
@@ -23,9 +25,10 @@ internal sealed record WorkersScreen(
     }
 }
 
-/// <summary>A pool that has workers, or work.</summary>
+/// <summary>One row of the Workers screen, for a pool that has workers or pending tasks.</summary>
 internal sealed record PoolLine(string Name, IReadOnlyList<WorkerGroup> Groups, IReadOnlyList<ToolBacklog> Tools)
 {
+    /// <summary>The number of waiting tasks for which there is no worker.</summary>
     public long Unserved => Tools.Sum(static tool => tool.Unserved);
 
     public bool CanPause => WorkerTool.IsPool(Name);

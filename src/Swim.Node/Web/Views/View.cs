@@ -13,14 +13,14 @@ public abstract class View : ComponentBase
     [CascadingParameter]
     private protected Page Page { get; set; } = null!;
 
-    /// <summary>There on every page but that of the login.</summary>
+    /// <summary>The context of the request. It is available on every page except the login page.</summary>
     private protected Visit Visit => Page.Visit!;
 
     private protected PageClock Clock => Visit.Clock;
 
-    /// <summary>This screen, without a dialog.</summary>
+    /// <summary>The address of the current screen, without a dialog.</summary>
     private protected PageAddress Here => field ??= Visit.Address.Plain;
 
-    /// <summary>The value of <c>aria-current</c>; null leaves the attribute out.</summary>
+    /// <summary>Returns the value for <c>aria-current</c>. Razor omits the attribute if the value is null.</summary>
     private protected static string? Current(bool isCurrent) => isCurrent ? "true" : null;
 }
