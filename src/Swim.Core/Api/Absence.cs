@@ -5,12 +5,19 @@ using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Api;
 
-/// <summary>Decides when enough owners have said that something does not exist. Design: docs/internals/state.md.</summary>
+/// <summary>
+/// Decides when enough owners have replied "not found" for <c>CommandRelay</c> to report that something doesn't exist. Normally that takes
+/// a majority of the bucket's home owners (the owners that the ring assigns). Lookups of keys and schedules can do without some owners that
+/// are down, so that a cluster of two can answer during a deployment. See docs/internals/state.md.
+/// </summary>
 internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>An owner has answered <paramref name="unknown"/>. Gives the final reply, or null to go on asking.</summary>
+    /// <summary>
+    /// Evaluates the replies so far, after an owner has sent <paramref name="unknown"/>. Returns the final reply, or null if more owners
+    /// must be asked.
+    /// </summary>
     public Refused? Judge(Relay relay, Refused unknown)
     {
         var placement = call.Placement;
@@ -22,13 +29,15 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
 
         var hasOwnerAnswered = missing.Length < homes.Length;
         if (unknown.Code == "TASK_NOT_FOUND") return unknown;
-        // Whoever has an ID knows that the workflow was stored. An owner that may have worked alone is awaited, and none is left out.
+        // A caller with a workflow ID knows that the workflow was stored, so no owner can be skipped. The command fails immediately only if
+        // the missing owners shut down cleanly after a repair. Otherwise it waits for them.
         if (relay is { IsFromClient: true, Command: not (FindCommand or ScheduleCommand) })
             return hasOwnerAnswered && missing.All(copied.IsStoppedAndCopied) ? CannotTell(missing[0]) : null;
         if (relay.IsFromClient && call.Settings.StrictLookups) return CannotTell(missing[0]);
         return missing.Where(owner => !IsDispensable(owner, hasOwnerAnswered)).ToList() is [var needed, ..] ? CannotTell(needed) : unknown;
     }
 
+    // Returns true if the owner is down for a known reason, and this node has repaired since its own startup, so that little can be missed.
     private bool IsDispensable(NodeId owner, bool hasOwnerAnswered)
     {
         var placement = call.Placement;

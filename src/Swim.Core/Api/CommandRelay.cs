@@ -7,12 +7,38 @@ using Swim.Core.Replication;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Forwards each command to the owners of its bucket, which may include this node, one after another until one answers. Every command gets
-/// exactly one reply, which is a rejection if it times out.
+/// Forwards each command to the owners of its bucket, which may include this node, one after another until an owner gives a final reply. It
+/// runs on the node that received the command, and <c>CommandServer</c> is its counterpart on the owner.
 /// </summary>
+/// <remarks>
+/// A command is forwarded in these steps:
+/// <list type="number">
+/// <item><c>CommandRelay.OnCommand</c> receives a client's command, or <c>CommandRelay.SendInternal</c> receives one from another
+/// component.</item>
+/// <item><c>CommandRelay.Send</c> validates the command. If the command needs a higher language level, a <c>RaiseLevelCommand</c> is
+/// forwarded first.</item>
+/// <item><c>CommandRelay.StartForwarding</c> creates a <c>RelayedCommand</c> with the acting owners, and
+/// <c>CommandRelay.SendToNextOwner</c> sends a <c>Forward</c> message to the first. If a client's command goes to this node,
+/// <c>CommandRelay.DeliverLocal</c> delivers it within the turn.</item>
+/// <item><c>CommandServer.OnForward</c> serves the command on the owner, which replies with a <c>ForwardAnswer</c>.</item>
+/// <item><c>CommandRelay.OnAnswer</c> moves on to the next owner after most Unavailable and NotFound rejections.
+/// <c>NotFoundPolicy.Evaluate</c> decides when "not found" is final.</item>
+/// <item><c>CommandRelay.OnTick</c> moves on if the owner is down or too slow, starts another round after the last owner, and enforces the
+/// overall timeout.</item>
+/// <item><c>CommandRelay.Finish</c> passes the final reply to the caller.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>Every command gets exactly one reply, which is a rejection if it times out.</item>
+/// <item>A late reply from an earlier owner still counts. Several owners may therefore serve the same command, so serving must be
+/// idempotent.</item>
+/// <item>A client's change isn't rejected for an unknown workflow while an owner that received the change is up and hasn't replied.</item>
+/// <item>Request numbers include the node's epoch, so a reply to an earlier process matches no request.</item>
+/// </list>
+/// </remarks>
 internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence absence)
 {
-    /// <summary>Commands that may wait here at once; more are refused.</summary>
+    /// <summary>The maximum number of commands in progress. Further ones are rejected.</summary>
     public const int PendingMax = 50_000;
 
     private static readonly Refused Busy =
@@ -21,7 +47,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     private static readonly Refused Unreachable = new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE",
         "No node that stores this workflow answered in time. 'swim members' shows which nodes are down; if none is, try again later.");
 
-    // An owner that hangs must not hold a large command for long. Its answer still counts after the next one was asked.
+    // Limits the extra time for transferring a large command, so that an owner that hangs can't delay it for long. That owner's reply still
+    // counts after the next owner was asked.
     private static readonly TimeSpan TransferWaitMax = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<long, Relay> _relays = [];
@@ -48,14 +75,17 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         return true;
     }
 
-    /// <summary>Forwards a command from another component of this core. The callback runs on behalf of the same workflow.</summary>
+    /// <summary>
+    /// Forwards a command from another component of this core. If the callback hangs or throws, that is attributed to the workflow that is
+    /// being processed now.
+    /// </summary>
     public void AskForPart(BucketCommand command, Action<Reply> then)
     {
         var subject = store.InHand.Subject;
         Ask(command, isFromClient: false, reply =>
         {
             using var holding = store.InHand.Take(subject);
-            // While the disk is full, nothing that an answer leads to can be written.
+            // While the disk is full, the callback can't write anything in response, so it gets a rejection.
             then(call.IsDiskFull ? DiskFull.CannotSay : reply);
         });
     }
@@ -90,7 +120,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected or JournalAgreement.NoQuorum }
             or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
 
-    // The first "not paused" starts the search, which then receives all further answers.
+    // The first "not paused" reply starts the search, which then receives all further replies.
     private PauseSearch? UpdatePauseSearch(Relay relay, NodeId from, Reply reply)
     {
         if (relay.Command is not ResumeClusterCommand) return null;
@@ -105,7 +135,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         else search.SendIfDue();
     }
 
-    // The key may have been used again, which an owner that has yet to answer would know.
+    // A "deleted" reply may be outdated if the key has been used again. An owner that hasn't replied yet would know that.
     private bool MayBeOutdated(Relay relay, Reply reply) =>
         relay.IsFromClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay);
 
@@ -154,11 +184,11 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     {
         var settings = call.Settings;
         if (relay is { IsRefused: true, Denial: null }) return settings.ForwardTimeout;
-        // If no owner answered, all may be overloaded, so back off exponentially.
+        // If no owner replied in a whole round, they may all be overloaded, so the timeout grows exponentially.
         var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8));
         // An owner with the only copy of a finished workflow replicates it before it replies.
         if (relay.Command is GetCommand get) return timeout + get.Wait + (relay.Denial is null ? TimeSpan.Zero : settings.AckTimeout);
-        // An owner that is up may be waiting for acknowledgements.
+        // An owner that is up may be waiting for acknowledgments.
         var transfer = relay.Command.TransferTime < TransferWaitMax ? relay.Command.TransferTime : TransferWaitMax;
         return relay.Asked is null ? timeout : timeout + settings.AckTimeout + relay.Command.OwnTime + transfer;
     }
@@ -191,7 +221,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private bool IsLastResort(Relay relay, NodeId from) => call.IsDiskFull && from == call.Self && !relay.HasNext;
 
-    // Owners that have not answered may have what this one lacks.
+    // The owners that haven't replied may have what this node is missing.
     private static Reply AsLastResort(Reply refusal) =>
         refusal is Refused { Reason: RefusalReason.NotFound } ? DiskFull.CannotSay : refusal;
 
@@ -212,13 +242,14 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         return null;
     }
 
-    // An owner that is only slow may still carry out a change, so none is denied before that owner has answered or is down.
+    // An owner that is merely slow may still carry out a change. So only a read may be rejected before every owner has replied or is down.
     private void DenyIfDue(Relay relay)
     {
         var isLate = relay.Command.IsRead && call.Now.Since(relay.AskedTicks) >= ReplyTimeout(relay);
         if (HaveAllAnswered(relay) || isLate) Finish(relay, relay.Denial!);
     }
 
+    // Returns true if this node still stores the workflow although it is no longer an owner. The workflow then certainly exists.
     private bool IsHandingOver(BucketCommand command) => command is WorkflowCommand asked && !call.Placement.Acts(command.Bucket)
         && store.Find(asked.Id)?.Submission?.Namespace == asked.Namespace;
 }

@@ -6,8 +6,9 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Receives the commands that are forwarded to this node as an owner, and rejects or defers those that it can't serve now. The others go to
-/// <paramref name="serve"/>, which returns the reply, or null if it replies later.
+/// Receives the commands that are forwarded to this node as an owner of their bucket, and rejects or defers those that it can't serve now.
+/// The others go to <paramref name="serve"/>, which returns the reply, or null if it replies later. <c>CommandRelay</c> is the counterpart
+/// on the forwarding node.
 /// </summary>
 internal sealed class CommandServer(
     ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Offenders offenders, SealedCommands history,
@@ -31,7 +32,7 @@ internal sealed class CommandServer(
         var id = command.Subject.Id;
         using var holding = store.InHand.Take(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
         if (offenders.WhyNot(command, id) is { } setAside) return setAside;
-        // A node that isn't ready still explains, because that may be why the task waits.
+        // A node that isn't ready still serves `explain`, because that may be why the task waits.
         if (command is ExplainCommand) return serve(asker, command);
         if (readiness is { HasState: true, IsClockOff: true } && !command.IsRead) return readiness.Clock.Refusal;
         if (!readiness.HasState || (!readiness.IsReady && !command.IsRead))

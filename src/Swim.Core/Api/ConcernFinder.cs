@@ -13,23 +13,32 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-/// <summary>Finds the <see cref="Concerns"/> of workflows, for the length of one call. Any owner finds the same.</summary>
+/// <summary>
+/// Finds the reasons why a workflow needs attention, which are its <see cref="Concerns"/>. Examples are a failure, a pending approval and a
+/// task without a worker. Lists and overviews use one instance for all workflows in a request, so that it can cache which tasks have a
+/// worker. Every owner finds the same concerns.
+/// </summary>
 internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgreement agreement)
 {
     private const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
     private const int BlockBytesMax = 512;
 
     private readonly Dictionary<TaskNeed, bool> _served = [];
+
+    // The open workflows in the tree that was examined last, and the first blocked workflow method among them.
     private readonly List<OpenWork> _tree = [];
     private WorkflowCells? _blocked;
 
-    /// <summary>Is told of the tasks of each need that wait in a workflow which is not paused, and whether anybody can run them.</summary>
+    /// <summary>
+    /// Is called for each group of ready tasks in a workflow that isn't blocked, with their need, their number and whether any worker or
+    /// node can run them.
+    /// </summary>
     public Action<TaskNeed, int, bool>? OnWaiting { get; init; }
 
-    /// <summary>Those of the open workflows that it has looked into.</summary>
+    /// <summary>The total number of tasks in the open workflows that were examined.</summary>
     public long TasksSeen { get; private set; }
 
-    /// <summary>Those that follow from a workflow's state alone.</summary>
+    /// <summary>Returns the concerns that follow from a workflow's state alone.</summary>
     public static Concerns OfEnd(WorkflowState state) =>
         state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
 
@@ -51,7 +60,7 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
             if (!isHeld) concerns |= OfReady(work);
         }
 
-        // The more exact reason is enough.
+        // `Stuck` is dropped if there is a more specific reason.
         return (concerns & (Concerns.Unserved | Concerns.Blocked)) == 0 ? concerns : concerns & ~Concerns.Stuck;
     }
 

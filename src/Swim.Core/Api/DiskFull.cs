@@ -3,21 +3,27 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Api;
 
-/// <summary>What is refused while this node's disk is full.</summary>
+/// <summary>
+/// The rejections that a node sends while its disk is full. In that state it writes nothing, and answers a read only if its log has every
+/// change of the bucket.
+/// </summary>
 internal static class DiskFull
 {
     private const string Code = "DISK_FULL";
 
-    /// <summary>For who asked this node itself to write.</summary>
+    /// <summary>The reply to a client that asked this node to write.</summary>
     public static readonly Refused TakesNothing = new(RefusalReason.ResourceExhausted, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
 
-    /// <summary>For a node that passed a command on: it asks the next owner.</summary>
+    /// <summary>The reply to a node that forwarded a write. Its reason makes that node try the next owner.</summary>
     public static readonly Refused AskAnother = new(RefusalReason.Unavailable, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
 
-    /// <summary>For who asks of something that changed when the log had no room any more.</summary>
+    /// <summary>The reply to a read of data that has changes which aren't in the log.</summary>
     public static readonly Refused CannotSay = new(RefusalReason.Unavailable, Code, "This node's disk is full; it does not know the latest state of this workflow. Free some space, or use another node.");
 
-    /// <summary>Why an owner does not serve the command; null where it does. A list names the buckets that are missing.</summary>
+    /// <summary>
+    /// Returns the reason why an owner with a full disk can't serve the command, or null if it can. A list isn't rejected, because its
+    /// reply names the missing buckets.
+    /// </summary>
     public static Refused? WhyNot(ReplicaCall call, Command command) => command switch
     {
         { IsRead: false } => AskAnother,

@@ -7,11 +7,13 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Counts the votes for a centre, with a PN-counter for each candidate. The result is advice: two sides of a partition each have a leader.
+/// Counts the votes of <c>swim elect</c>, which recommends a node as the central scheduler. Each voter's totals are stored in the system
+/// bucket, and a PN-counter for each candidate sums them. The result is only advice, because each side of a partition can have its own
+/// winner.
 /// </summary>
 internal static class Election
 {
-    /// <summary>What the system bucket has of a voter.</summary>
+    /// <summary>Returns the voter's stored totals: how often it has given its vote to each candidate, and taken it back.</summary>
     public static VoterTotals TotalsOf(CellStore store, NodeId voter)
     {
         var key = VoterTotals.KeyOf(voter);
@@ -19,7 +21,9 @@ internal static class Election
         return cell is null ? VoterTotals.None : CellPayloads.Read(cell, VoterTotals.Read);
     }
 
-    /// <summary>The live members that have votes of live members: most votes first, then the lowest ID.</summary>
+    /// <summary>
+    /// Returns the live members that have votes from live members. They are ordered by the most votes, and then by the lowest ID.
+    /// </summary>
     public static VoteCount[] Count(CellStore store, Placement placement)
     {
         var counters = new SortedDictionary<NodeId, PnCounter>();

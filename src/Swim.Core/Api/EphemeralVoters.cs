@@ -4,10 +4,13 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-/// <summary>The voters of a majority workflow are fixed when it is stored. One rollout of ephemeral members replaces them all.</summary>
+/// <summary>
+/// Rejects workflows with <c>consistency: majority</c> in a cluster that has ephemeral members (nodes without a persistent disk). Such a
+/// workflow's voters are fixed when it is stored, and a single rollout would replace all of them.
+/// </summary>
 internal static class EphemeralVoters
 {
-    /// <summary>Why a workflow with these canonical bytes is not taken; null where it is.</summary>
+    /// <summary>Returns the rejection for a workflow with this canonical definition, or null if the workflow is acceptable.</summary>
     public static Refused? WhyNot(ReplicaCall call, ReadOnlySpan<byte> definition) =>
         CanonicalWorkflow.IsMajority(definition) && call.Placement.Ephemeral is { } member
             ? new Refused(RefusalReason.FailedPrecondition, "EPHEMERAL_MEMBER",

@@ -8,11 +8,12 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-// This part explains workflow methods and their steps.
+// This part of `Explainer` explains why the runs of workflow methods and their steps are waiting.
 internal sealed partial class Explainer
 {
     private const int StatusBytesMax = 200;
 
+    // Adds the open steps of a workflow method to an explanation, and the stopped steps that block later calls.
     private Explained WithSteps(WorkflowCells root, Explained answer)
     {
         if (root.Method?.Journal is not { } journal) return answer;
@@ -47,7 +48,7 @@ internal sealed partial class Explainer
         $"It starts when the cancelled {MethodWords.PathOf(stopped.Number)}, {stopped.Name}{MethodWords.Where(stopped)}, has finished "
         + $"stopping and compensating. More: swim explain {stopped.Child}";
 
-    // Returns null for an open task that waits as it would in any workflow.
+    // Returns null for a task that waits for the same reasons as it would in any other workflow.
     private TaskExplanation? InMethod(WorkflowCells cells, TaskDefinition task, TaskState current)
     {
         if (cells.MethodRoot is not { } root || (current == TaskState.Running && !task.IsReplayed)) return null;

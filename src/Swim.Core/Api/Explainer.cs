@@ -21,15 +21,15 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Says why tasks do not run, from what this node's planner itself goes by. What it cannot know, since it does not plan the workflow or
-/// is not ready, it says not to know.
+/// Serves <c>swim explain</c>, which reports why each task of a workflow isn't running. It consults the same cells, queues and limits as
+/// this node's planner. If this node doesn't plan the workflow or isn't ready, the explanation says that the reason is unknown.
 /// </summary>
 internal sealed partial class Explainer(
     ReplicaCall call, CellStore store, MemoryRoom memory, Planner planner, Duties duties, JournalAgreement agreement)
 {
     private const int NamedMax = 16;
 
-    /// <summary>The answer to a command.</summary>
+    /// <summary>Explains the task that the command names, or all waiting tasks if it names none.</summary>
     public Reply Answer(ExplainCommand command)
     {
         if (store.Find(command.Id) is not { Run: { } run } cells || cells.Submission!.Namespace != command.Namespace)
@@ -98,6 +98,8 @@ internal sealed partial class Explainer(
 
     private NodeId PlannerOf(WorkflowCells cells) => call.Placement.PlannerOf(cells.Bucket, cells.Level);
 
+    // Checks the reasons in the order in which they take effect. `ahead` is the number of tasks before this one in the ready queue, or null
+    // if the task isn't queued.
     private TaskExplanation Explain(WorkflowCells cells, RunState run, TaskDefinition task, int? ahead)
     {
         var (current, status) = (run[task.Index], cells.StatusOf(task.Index));
@@ -105,7 +107,7 @@ internal sealed partial class Explainer(
         if (current.IsTerminal()) return Of(task, current, WaitReason.Ended, Ended(cells, task, status!), status!.Timestamp.PhysicalMs);
         if (InMethod(cells, task, current) is { } held) return held;
         if (current == TaskState.Running) return status!.IsControl ? Control(cells, task, status!) : Running(cells, task, status!);
-        // One that was handed back waits for a slot again.
+        // A claimed task is queued again if its executor handed the attempt back.
         if (current == TaskState.Claimed && ahead is null) return Claimed(cells, task, status!);
         if (run.Stops(task)) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (cells is { AwaitsParent: true, AwaitedParent: { } parent })
@@ -151,7 +153,7 @@ internal sealed partial class Explainer(
         return Of(task, TaskState.Pending, WaitReason.Dependencies, $"Waits for {string.Join(", ", names)}{(open.Count > NamedMax ? $" and {open.Count - NamedMax} more" : "")}.");
     }
 
-    // All that the cells tell is that it could run: what holds it back only its planner knows.
+    // According to the cells, the task could run. Apart from a pause, only its planner knows what blocks it.
     private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current, HoldReason hold, int? ahead)
     {
         var since = call.Now.WallMs - (long)cells.WaitOf(task, call.Now).TotalMilliseconds;
@@ -233,7 +235,7 @@ internal sealed partial class Explainer(
             ? $" Workers whose circuit breaker is open or half-open: {workers}."
             : "";
 
-    // Who could run it and is passed over.
+    // Lists the members that could run tasks but get none, because they have repeatedly been declared dead.
     private string Flapping()
     {
         var names = call.Placement.Flapping.Where(call.Placement.CanRun).Take(NamedMax).Select(Name).ToList();

@@ -11,18 +11,24 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Acknowledges a signal or a cancel for a workflow method only when it is firm. Otherwise the next planner could time out an order whose
-/// approval was acknowledged.
+/// Delays the reply to a signal, a cancellation or another change of a workflow method's run until a quorum of owners has confirmed the
+/// change. Otherwise the next planner could time out an order whose approval was acknowledged. Only the planner can serve such a change,
+/// within its term (its period of leadership for the run).
 /// </summary>
 internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties duties, JournalAgreement agreement)
 {
     private static readonly Refused Unconfirmed = new(
         RefusalReason.Unavailable, "NOT_CONFIRMED", "Too few owners of the workflow have confirmed this in time. Repeat the request.");
 
-    /// <summary>Returns the nearest run of a workflow method from the workflow upwards, or null unless that is open.</summary>
+    /// <summary>
+    /// Returns the nearest run of a workflow method from this workflow upward. Returns null if there is none, or if that run has finished.
+    /// </summary>
     public static WorkflowCells? RunOf(WorkflowCells cells) => cells.NearestRun is { IsOpen: true } root ? root : null;
 
-    /// <summary>A forced cancel is not refused for a lost decision, since it is the remedy for that.</summary>
+    /// <summary>
+    /// Returns the reason why this node can't change the run now, or null. A forced cancellation isn't rejected because of a missing
+    /// decision, since it is the remedy for that.
+    /// </summary>
     public Refused? WhyNot(WorkflowCells? run, bool isForced = false)
     {
         if (run is null) return null;
@@ -30,12 +36,16 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
         return isForced && run.Method!.Journal.IsBehind ? null : agreement.WhyNotChange(run);
     }
 
-    /// <summary>Goes on with <paramref name="then"/> once the event, or else the phase, is firm. Without such a run it goes on at once.</summary>
+    /// <summary>
+    /// Calls <paramref name="then"/> once a quorum has confirmed the given event, or the run's phase if no event is given. If there is no
+    /// run, it is called immediately.
+    /// </summary>
     public Reply? Await(Origin asker, WorkflowCells? run, Func<Reply?> then, (WorkflowCells Mailbox, EventValue Value)? sent = null)
     {
         if (run is null) return then();
 
-        // A repeated request may find what an earlier planner has written. Votes do not cover such a cell while it lies beyond a gap.
+        // A repeated request may find a cell that an earlier planner wrote. A quorum's confirmation doesn't cover that cell while earlier
+        // writes of its writer are missing here, so this node writes it again.
         var cell = sent is var (mailbox, value)
             ? mailbox.From(CellKind.Event, value.KeyAt(default)).FirstOrDefault()
             : run.OfKind(CellKind.PhaseEntered).LastOrDefault();
@@ -43,33 +53,44 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
         return Confirm(asker, run, then);
     }
 
-    /// <summary>Continues once this planner has an open term, and everything that it has written for the run is firm.</summary>
+    /// <summary>
+    /// Sends the reply of <paramref name="then"/> once this planner has an open term, and everything that it has written for the run is
+    /// committed. Always returns null, because the reply is sent separately.
+    /// </summary>
     public Reply? Confirm(Origin asker, WorkflowCells run, Func<Reply?> then)
     {
         agreement.Proposer.Confirm(run, isFirm => asker.Answer(call, isFirm ? then() : Unconfirmed));
         return null;
     }
 
-    /// <summary>Returns true if the journal on this node is authoritative about whether the method has finished.</summary>
+    /// <summary>
+    /// Returns true if the journal on this node is authoritative about whether the method has finished. That requires an open term, and no
+    /// final decision that awaits confirmation.
+    /// </summary>
     public bool KnowsWhetherEnded(WorkflowCells run) =>
         agreement.Proposer.FindOpen(run) is { } lead && (lead.TailSerial is null || lead.Tail!.Id != lead.FinalEntryId);
 
     /// <summary>Returns true if another owner could have taken over the run without this node's knowledge.</summary>
     public bool MayBeDeposed(WorkflowCells run) => call.Placement.Map.HomeOwners(run.Bucket).Length > 1;
 
-    /// <summary>Appends an empty entry unless an entry is already pending. A run keeps its key once any entry is firm.</summary>
+    /// <summary>
+    /// Appends an empty entry unless an entry is already pending. A run keeps its key once any of its entries is committed.
+    /// </summary>
     public void ClaimKey(WorkflowCells run)
     {
         if (agreement.Proposer.FindOpen(run) is { TailSerial: null } lead)
             agreement.Proposer.Append(lead, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
     }
 
-    /// <summary>Records a discarded signal in the journal. Returns false unless the term is open and its entries are firm.</summary>
+    /// <summary>
+    /// Records a discarded signal in the journal. Returns false unless the term is open and all of its entries are committed.
+    /// </summary>
     public bool TryDiscard(WorkflowCells run, string name, string id)
     {
         if (agreement.Proposer.FindOpen(run) is not { TailSerial: null } lead) return false;
 
-        // A decision in progress may have been given this signal. A retry that rewinds nothing has the method asked again at once.
+        // A decision in progress may have received this signal, so its response must be ignored. A retry entry that rewinds nothing makes
+        // the planner request a new decision immediately.
         run.Method!.Asked = null;
         var retry = new StoredRetry(run.Method!.Journal.Generation, []) { Discarded = [(name, id)] };
         var entryId = StableHash.Of(writes.Tick().Value, call.Self.Value);

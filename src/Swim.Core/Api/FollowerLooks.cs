@@ -7,19 +7,23 @@ using Swim.Core.Runs;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// When to look at a workflow for those who follow it, and what the last look wrote. Each look costs a little for every task, so those who
-/// follow a large one are told of its changes less often.
+/// Tracks the workflows that clients are watching, for <c>GetServer</c>. It limits how often each workflow's view is rebuilt, and remembers
+/// the recent views, so that a client can be sent only the tasks that changed. Building a view takes time for every task, so a large
+/// workflow is checked less often.
 /// </summary>
 internal sealed class FollowerLooks(ReplicaCall call, CellStore store)
 {
     private const int RecentMax = 4;
 
-    // A workflow of 1,000 tasks is looked at every 10 ms at most.
+    // For example, a workflow with 1,000 tasks is checked at most every 10 ms.
     private static readonly TimeSpan LookPerTask = TimeSpan.FromMicroseconds(10);
 
     private readonly SortedDictionary<WorkflowId, Look> _looks = [];
 
-    /// <summary>True when it is time for another look, which is then noted; always where <paramref name="isUrgent"/>.</summary>
+    /// <summary>
+    /// Returns true if the workflow is due for another check, and records that check. It always returns true if <paramref name="isUrgent"/>
+    /// is set.
+    /// </summary>
     public bool TryLook(WorkflowId workflow, RunState run, bool isUrgent)
     {
         if (!_looks.TryGetValue(workflow, out var look)) (_looks[workflow], isUrgent) = (look = new Look(), true);
@@ -29,7 +33,7 @@ internal sealed class FollowerLooks(ReplicaCall call, CellStore store)
         return true;
     }
 
-    /// <summary>The fingerprint of what the last look saw.</summary>
+    /// <summary>Returns the view's fingerprint, and remembers the view's tasks under that fingerprint.</summary>
     public ulong FingerprintOf(WorkflowView view)
     {
         var look = _looks[view.Id];
@@ -40,17 +44,19 @@ internal sealed class FollowerLooks(ReplicaCall call, CellStore store)
         return hash;
     }
 
-    /// <summary>The view for a follower: only the tasks that changed, where it has what a recent look saw.</summary>
+    /// <summary>
+    /// Returns the reply for a watching client. If the client has one of the recent views, the reply contains only the changed tasks.
+    /// </summary>
     public Shown Show(WorkflowView view, GetCommand get)
     {
         var known = get.TakesChanges ? _looks.GetValueOrDefault(view.Id)?.Recent.Find(seen => seen.Hash == get.Known).Tasks : null;
         if (known is null) return new Shown(view);
-        // A fingerprint says nothing of past attempts.
+        // A fingerprint doesn't cover past attempts, so tasks that have any are always sent.
         var changed = view.Tasks.Where((task, at) => !ReferenceEquals(task, known[at]) || task.Attempts.Count > 0);
         return new Shown(view with { Tasks = [.. changed] }) { IsChanges = true };
     }
 
-    /// <summary>Time has passed: what was kept for followers who are gone is dropped.</summary>
+    /// <summary>Drops the state of the workflows that are no longer being watched.</summary>
     public void Tend()
     {
         foreach (var (workflow, look) in _looks.ToList())

@@ -3,28 +3,37 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
-/// <summary>A command passed on to an owner.</summary>
+/// <summary>
+/// A message that forwards a command to an owner of its bucket. The owner replies with a <c>ForwardAnswer</c> that has the same request
+/// number.
+/// </summary>
 public sealed record Forward(long Request, Command Command) : PeerMessage
 {
-    /// <summary>Requests are numbered from here: owners up to release 0.3 leave past attempts out of their answers to lower ones.</summary>
+    /// <summary>The lowest request number. Owners up to release 0.3 omit past attempts from their replies to lower numbers.</summary>
     public const long FirstThatReadsAttempts = 1L << 62;
 
     internal override bool JoinsTurn => true;
 
-    /// <summary>Each life of a node has its own numbers: an answer to its last life may still come, and must match no request.</summary>
+    /// <summary>
+    /// Returns a request number that includes the node's epoch (its start counter). A late reply to an earlier process then matches no
+    /// request.
+    /// </summary>
     internal static long NumberOf(ulong epoch, long count) => FirstThatReadsAttempts + ((long)(ushort)epoch << 44) + count;
 }
 
-/// <summary>The owner's answer to <see cref="Forward"/>.</summary>
+/// <summary>The owner's reply to a <see cref="Forward"/> message.</summary>
 public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 }
 
-/// <summary>The owner is searching its history files for this part of a list: the asker is not to try another one.</summary>
+/// <summary>
+/// Reports that an owner is still searching its history files for its part of a list, so that the requesting node doesn't try another
+/// owner.
+/// </summary>
 public sealed record ListUnderWay(long Request) : PeerMessage
 {
-    /// <summary>The language level of nodes that read it.</summary>
+    /// <summary>The language level from which nodes understand this message.</summary>
     public const int Level = 3;
 
     internal static WireForm<ListUnderWay> Form =>

@@ -4,7 +4,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
-/// <summary>One list being gathered: what came, whom is waited for, and what nobody answered yet.</summary>
+/// <summary>
+/// The state of one list request while <c>ListHandler</c> gathers its parts from the owners of the buckets. It holds the merged page so
+/// far, the requests that are outstanding, and the buckets that still have to be requested.
+/// </summary>
 internal sealed class Gathering(long commandId, PageCommand list, long begunTicks)
 {
     private readonly SortedDictionary<long, Question> _asked = [];
@@ -18,14 +21,17 @@ internal sealed class Gathering(long commandId, PageCommand list, long begunTick
 
     public long BegunTicks => begunTicks;
 
-    /// <summary>The buckets to ask for next.</summary>
+    /// <summary>The buckets that still have to be requested.</summary>
     public BucketSet Open { get; private set; } = list.Buckets;
 
     public bool IsDone => Open.IsEmpty && _asked.Count == 0;
 
     public IEnumerable<long> Requests => _asked.Keys;
 
-    /// <summary>Takes the open buckets and gives them to an acting owner each: the next one where it was tried before. What has none stays open.</summary>
+    /// <summary>
+    /// Assigns each unrequested bucket to an acting owner, moving on to the next owner each time that the bucket is retried. A bucket
+    /// without an acting owner stays unrequested.
+    /// </summary>
     public SortedDictionary<NodeId, BucketSet> Share(Placement placement)
     {
         var shares = new SortedDictionary<NodeId, BucketSet>();
@@ -50,7 +56,9 @@ internal sealed class Gathering(long commandId, PageCommand list, long begunTick
 
     public void Asked(long request, NodeId node, BucketSet share, long nowTicks) => _asked[request] = new Question(node, share, nowTicks);
 
-    /// <summary>Takes an answer in; false unless it is the answer of the node that was asked.</summary>
+    /// <summary>
+    /// Merges an owner's reply into the page. Returns false, and ignores the reply, unless it comes from the node that was asked.
+    /// </summary>
     public bool Take(long request, NodeId from, PageReply answer)
     {
         if (!_asked.TryGetValue(request, out var question) || question.Node != from) return false;
@@ -63,14 +71,17 @@ internal sealed class Gathering(long commandId, PageCommand list, long begunTick
         return true;
     }
 
-    /// <summary>The node that was asked is at work on it: the question no longer expires.</summary>
+    /// <summary>Records that the owner is working on the request, which then no longer times out.</summary>
     public void Await(long request, NodeId from)
     {
         if (_asked.TryGetValue(request, out var question) && question.Node == from)
             _asked[request] = question with { Ticks = long.MaxValue };
     }
 
-    /// <summary>Opens again what was asked before <paramref name="ticks"/>, or of a dead node; gives the requests to forget.</summary>
+    /// <summary>
+    /// Expires the requests that were sent by <paramref name="ticks"/>, or to a node that is now down, so that their buckets are requested
+    /// again. Returns the numbers of those requests.
+    /// </summary>
     public List<long> Expire(long ticks, Placement placement)
     {
         var late = _asked.Where(asked => asked.Value.Ticks <= ticks || placement.IsDown(asked.Value.Node)).ToList();
@@ -83,7 +94,9 @@ internal sealed class Gathering(long commandId, PageCommand list, long begunTick
         return [.. late.Select(static asked => asked.Key)];
     }
 
-    /// <summary>What was gathered. A bucket whose home owners are all down counts as missing: who stands in need not know what they held.</summary>
+    /// <summary>
+    /// Returns the page so far. A bucket whose home owners are all down counts as missing, because a stand-in may not have their data.
+    /// </summary>
     public PageReply Result(Placement placement)
     {
         var missing = new BucketSet();

@@ -10,14 +10,19 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-/// <summary>Answers each get: at once, when the workflow has changed or ended, or when the time of the wait is up.</summary>
+/// <summary>
+/// Serves <c>GetCommand</c>, which reads a workflow and can long-poll. The reply is sent when the workflow has finished, when its view
+/// differs from the one that the caller knows, or when the wait time is over.
+/// </summary>
 internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAcks acks, WorkflowFinder finder)
 {
     private readonly WaitsByWorkflow<Wait> _waits = new();
+
+    // For each finished workflow whose outcome isn't durable enough to show yet, the time at which this was first noticed.
     private readonly Dictionary<WorkflowId, long> _endedAt = [];
     private readonly FollowerLooks _looks = new(call, store);
 
-    /// <summary>Workflows that somebody waits for.</summary>
+    /// <summary>The number of workflows that callers are waiting for.</summary>
     public int Count => _waits.Count;
 
     public bool Has(WorkflowId workflow) => _waits.Of(workflow) is not null;
@@ -30,27 +35,27 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
         return null;
     }
 
-    /// <summary>The workflows of a bucket that somebody waits for.</summary>
+    /// <summary>Returns the workflows in a bucket that callers are waiting for.</summary>
     public List<WorkflowId> InBucket(int bucket) => _waits.InBucket(bucket);
 
-    /// <summary>The workflow changed, or spread further.</summary>
+    /// <summary>Replies to the waits that are now satisfied. Call it when the workflow has changed, or has reached more owners.</summary>
     public void Review(WorkflowId workflow)
     {
         if (_waits.Of(workflow) is not { } waits || !call.MayTell(Buckets.BucketOf(workflow.Place))) return;
         if (store.Find(workflow)?.Follower is DerivedRun { IsRestingJob: true } && !WantsNews(waits)) return;
         if (store.Find(workflow) is { Run: { } run } cells) AnswerDue(cells, run, waits);
-        // Deleted while somebody waited for its end to be durable enough.
+        // The workflow was deleted while a caller waited for its outcome to become durable.
         else Refuse(workflow, finder.WhyUnknown(waits[0].Get));
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Replies to the waits that have timed out.</summary>
     public void Tend()
     {
         foreach (var workflow in _waits.All()) Review(workflow);
         _looks.Tend();
     }
 
-    /// <summary>The bucket is dropped: who waits for a change of it has to ask one of its owners.</summary>
+    /// <summary>Rejects the waits in a bucket that this node has dropped, so that they are retried at one of the bucket's owners.</summary>
     public void OnDrop(int bucket)
     {
         foreach (var workflow in _waits.InBucket(bucket)) Refuse(workflow, OwnerRefusals.NotOwner);
@@ -68,11 +73,11 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
         if (run.Outcome.IsTerminal() || WantsNews(waits)) Answer(cells, run, waits);
     }
 
-    // Most wait only for the end.
+    // Most callers only wait for the workflow to finish, and need no reply before that.
     private bool WantsNews(List<Wait> waits) => waits.Exists(static wait => wait.Get.Known != 0) || AreSomeLate(waits);
 
-    // A push that was lost may have held a cancel, without which a stopped task looks like a failure. The planner does not wait
-    // for a writer that is up, since that may have lost the write too.
+    // Returns true if a lost push may have contained a cancellation, without which a cancelled task looks like a failure. The planner
+    // doesn't wait for a writer that is up, because that writer may have lost the write too.
     private bool MayLackCause(WorkflowCells cells, RunState run)
     {
         if (run.Outcome is not (WorkflowState.Failed or WorkflowState.Partial) || run.CountOf(TaskState.Cancelled) == 0) return false;
@@ -90,7 +95,7 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
     {
         using var holding = cells.TakeInHand();
         var (level, hasEnded) = (acks.LevelOf(cells), run.Outcome.IsTerminal());
-        // An end that is not durable enough is told to nobody yet.
+        // An outcome isn't revealed until it is durable enough.
         if (hasEnded ? !IsDurableEnough(cells, level) : !_looks.TryLook(cells.Id, run, AreSomeLate(waits))) return;
         var isFollowed = waits.Exists(static wait => wait.Get.Known != 0);
         WorkflowView? view = null;
@@ -107,7 +112,7 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
         bool TryAnswer(Wait wait)
         {
             if (!hasEnded && !IsLate(wait) && !HasNews(wait.Get)) return false;
-            // A schedule asks for no tasks. It only needs to know that the run has ended.
+            // A schedule requests an empty page of tasks. It only needs to know that the run has finished, and not why.
             if (wait.Get.Page != (0, 0) && MayLackCause(cells, run)) wait.Asker.Answer(call, WorkflowFinder.Incomplete);
             else wait.Asker.Answer(call, Briefed(cells, ReplyTo(wait.Get)));
             return true;
@@ -135,7 +140,8 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
 
     private bool IsLate(Wait wait) => call.Now.Ticks >= wait.Deadline;
 
-    // A new end is shown once it is as durable as the submission asked, or a second later with what was reached.
+    // A new outcome is shown once it is as durable as the submission requested. After the acknowledgment timeout, it is shown with the
+    // level that it has reached.
     private bool IsDurableEnough(WorkflowCells cells, AckLevel level)
     {
         if (level < cells.Submission!.Ack.OrDefault() && !acks.LacksOnlyDownOwners(cells.Bucket, cells.LastWrites))

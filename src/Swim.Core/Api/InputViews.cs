@@ -6,10 +6,15 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-/// <summary>Shows what a workflow or an attempt was given. Arguments are not stored: they are made again, of the same results.</summary>
+/// <summary>
+/// Serves <c>InputCommand</c>, which returns the input of a workflow or the arguments of an attempt. Arguments aren't stored, so they are
+/// rebuilt from the results that the attempt used.
+/// </summary>
 internal static class InputViews
 {
-    /// <summary>The answer to a command about a workflow whose definition has arrived.</summary>
+    /// <summary>
+    /// Returns the workflow's input, or a task's arguments if the command names a task. The workflow's definition must have arrived.
+    /// </summary>
     public static Reply Of(WorkflowCells top, InputCommand command)
     {
         if (command.Task.Length > 0) return OfTask(new TaskSearch(top, command.Task), command.Attempt);

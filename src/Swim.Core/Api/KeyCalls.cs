@@ -9,20 +9,22 @@ using Swim.Core.Runs.Keys;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Serves cancels by key, and decides whether a submission with a reusable key is stored. Only the planner does that, so concurrent
-/// callers see each other. Design: docs/internals/jobs.md.
+/// Serves cancellations by job key, and applies the key's rule to a submission with a reusable key, which is then stored, skipped or
+/// rejected. Each of these calls has a call ID, which contains a time and orders the calls with that key. A cancellation is stored as a
+/// <c>CancelMark</c>, so that it also stops earlier calls that arrive later. Only the bucket's planner serves these calls, so concurrent
+/// callers see each other. See docs/internals/jobs.md.
 /// </summary>
 internal sealed class KeyCalls(
     ReplicaCall call, CellStore store, RunWriter writes, KeyKeeper keeper, Duties duties, SubmitWaits waits, WriterCap cap,
     KeyHistory history, ClockMonitor clock)
 {
-    /// <summary>The code of the refusal that offers a caller another call ID.</summary>
+    /// <summary>The error code of the rejection that gives the caller a new call ID to retry with.</summary>
     public const string OutOfOrder = "CALL_OUT_OF_ORDER";
 
-    // A call from further ahead would outrank calls that others have yet to make.
+    // A call whose time is further ahead would outrank calls that others haven't made yet.
     private const long AheadUsMax = 500 * CallId.UsPerMs;
 
-    // No call from so far ahead was accepted by the present clock, which must therefore have been set back.
+    // This node never accepts a call that is so far ahead. If it finds one, the clock must have been set back since.
     private const long ImplausibleUs = 4 * AheadUsMax;
 
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
@@ -31,10 +33,12 @@ internal sealed class KeyCalls(
 
     private long NowUs => call.Now.WallMs * CallId.UsPerMs;
 
-    // The node's time follows a step back only slowly, whereas callers see it at once.
+    // The node's time follows a backward step of the clock only gradually, whereas callers see the step immediately.
     private long MachineUs => NowUs - (clock.AgreedSetBackMs * CallId.UsPerMs);
 
-    /// <summary>Returns a submission with a reusable key as it is to be stored, or with the ID under which it has been stored.</summary>
+    /// <summary>
+    /// Prepares a submission with a reusable key for storing. A repeated <c>Replace</c> call gets the ID under which it is already stored.
+    /// </summary>
     public SubmitCommand Resolve(SubmitCommand submit)
     {
         var stored = store.Find(submit.Bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
@@ -46,8 +50,8 @@ internal sealed class KeyCalls(
     }
 
     /// <summary>
-    /// Looks at a new submission with a reusable key. Returns false if it is to be stored. Otherwise it is refused with
-    /// <paramref name="refusal"/>, or it is skipped and answered later.
+    /// Applies the key's rule to a new submission with a reusable key. Returns false if the submission must be stored. Otherwise it is
+    /// either rejected with <paramref name="refusal"/>, or skipped in favor of an existing workflow, and then gets its reply later.
     /// </summary>
     public bool TryAnswer(Origin asker, SubmitCommand submit, out Refused? refusal)
     {
@@ -56,28 +60,30 @@ internal sealed class KeyCalls(
         refusal = WhyNotServe(submit) ?? WhyNotInOrder(terms.Call, submit.IsNewCall, jobs, submit.Namespace, place)
             ?? WhyTaken(submit, jobs);
         if (refusal is not null) return true;
-        // A call that a cancel has overtaken is stored, and ends at once. So it is in the history, and has no part in the holder.
+        // A call that a cancellation has overtaken is stored and cancelled immediately. It then appears in the history, and doesn't affect
+        // the workflow that holds the key.
         if (terms.Requested < MarkOf(place)?.Call || HolderOf(terms.Policy, jobs) is not { } holder) return false;
         keeper.NoteCall(holder, terms.Requested);
         waits.Add(waits.For(asker, holder, submit.Ack) with { Existing = true });
         return true;
     }
 
-    /// <summary>The submission has been stored.</summary>
+    /// <summary>Applies the key's rule to the other workflows with the key, after a submission has been stored.</summary>
     public void OnStored(SubmitCommand submit)
     {
         if (submit.Terms is not { IsReusable: true } terms || store.Find(submit.Id) is not { Definition: { } definition } cells) return;
         if (_late.FindWithdrawnSuccessor(submit) is { } successor) writes.WriteStop(cells, StopCause.Superseded, successor);
         keeper.OnStored(cells);
 
-        // The last round of a cancelled chain must not outrank a call that was made after the cancellation.
+        // The last job of a cancelled chain of self-enqueued jobs must not outrank a call that was made after the cancellation.
         if (terms.Policy != KeyPolicy.Replace || (terms.ChainStart != default && cells.Cause == StopCause.Cancelled)) return;
         history.Write(KeyRecord.OfReplacement(submit.Namespace, cells.KeyPlace), terms.Call, definition.Retention ?? TimeSpan.Zero);
     }
 
     /// <summary>
-    /// Returns the terms to store. A plain key is never refused for its call. So it loses that where a member would drop it, and where a
-    /// wrong clock would let it be cancelled unjustly. A new call needs none, because its timestamp tells its order.
+    /// Returns the submission's options as they must be stored. A submission with a plain (not reusable) key is never rejected because of
+    /// its call ID. Instead, the call ID is removed if a member doesn't support it, or if a wrong clock could get the job cancelled by
+    /// mistake. A new call doesn't need one either, because its timestamp gives its order.
     /// </summary>
     public JobTerms? TermsToStore(SubmitCommand submit)
     {
@@ -93,17 +99,18 @@ internal sealed class KeyCalls(
         var mark = MarkOf(cancel.Place);
         if ((WhyNotServe(cancel) ?? WhyNotInOrder(cancel.Call, cancel.IsNewCall, jobs, cancel.Namespace, cancel.Place)) is { } refusal)
             return refusal;
-        // A cancel that ends work also frees memory, so only one that finds nothing can be too much.
+        // A cancellation that stops work also frees memory, so only one that matches no workflow is subject to the memory limit.
         if (mark is null && jobs.Count == 0 && writes.Memory.WhyNotTake(cancel.Bucket, HeldMemory.OfTombstone) is { } full) return full;
         if (mark is null || mark.Call < cancel.Call) WriteMark(cancel);
         history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
         var cancelled = keeper.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
         var done =
             new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
-        // Whoever has the mark derives the cancels from it, so the answer waits for the mark alone.
+        // Any owner with the mark derives the cancellations from it, so the reply waits only for the mark to be durable.
         return waits.Add(waits.ForTombstone(asker, CancelMark.IdOf(cancel.Place)) with { Done = done });
     }
 
+    // Returns the open workflow that makes the policy skip a new call, or null.
     private static WorkflowCells? HolderOf(KeyPolicy policy, List<WorkflowCells> jobs) => jobs.FindLast(job =>
         job.Phase == WorkflowPhase.Active
             && (policy == KeyPolicy.SkipWhileOpen || (policy == KeyPolicy.SkipUntilStarted && !job.HasStarted)));
@@ -111,14 +118,14 @@ internal sealed class KeyCalls(
     private static long LatestUsOf(WorkflowCells job) =>
         Math.Max(CallId.Max(job.Call, job.LatestRequest).UnixUs, KeyedJobs.UnixUsOf(job.AskedWithoutCall));
 
-    // A job that enqueues itself passes on the call that started it, so one cancellation stops all later rounds, however late it arrives.
+    // A job that enqueues itself passes on the call that started it, so one cancellation stops all later jobs, however late it arrives.
     private CallId? ChainStartOf(SubmitCommand submit)
     {
         if (submit.EnqueuedBy is not { } id || store.Find(id)?.Root is not { Submission: { } submission } origin) return null;
         return origin.KeyPlace == submit.KeyPlace && submission.Namespace == submit.Namespace ? origin.InheritedRequest : null;
     }
 
-    // A replacement inherits the deadline of the job that it supersedes, until one of them starts.
+    // A replacement inherits the debounce deadline of the job that it supersedes, until one of them starts.
     private long DueByMsOf(SubmitCommand submit) => KeyedJobs.OpenOf(store.Find(submit.Bucket), submit.Namespace, submit.KeyPlace)
         .Where(static job => job is { Phase: WorkflowPhase.Active, HasStarted: false, Submission.Terms.DueByMs: > 0 })
         .Select(static job => job.Submission!.Terms!.DueByMs).Append(call.Now.WallMs + submit.Terms!.MaxDelayMs).Min();
@@ -141,6 +148,8 @@ internal sealed class KeyCalls(
         return cap.IsBarred(command.Bucket) ? cap.Refusal : NeededLevel.WhyNotStore(call, store, command);
     }
 
+    // A call whose ID was just generated must be later than the key's other calls, and not in the future, or it is offered another ID. Any
+    // other call, such as an outbox row, keeps its ID unless the clock was set back, and must wait if its time is ahead.
     private Refused? WhyNotInOrder(CallId id, bool isNew, List<WorkflowCells> jobs, string @namespace, ulong place)
     {
         var (mark, replacement) = (MarkOf(place), history.Read(KeyRecord.OfReplacement(@namespace, place)));

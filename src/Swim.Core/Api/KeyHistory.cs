@@ -12,8 +12,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Remembers the latest calls with a key after their jobs have finished, so that a late call or a bulk retry can't restore an old
-/// value. Design: docs/internals/jobs.md.
+/// Records the latest <c>Replace</c> call and the latest cancellation of each job key, and keeps them after the key's jobs have finished.
+/// This prevents a late call or a bulk retry from restoring an old value. Each record is stored as a tombstone at an unused place
+/// (placement hash) in the key's bucket, so it is replicated, archived and expired like any tombstone. See docs/internals/jobs.md.
 /// </summary>
 internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter writes)
 {
@@ -23,7 +24,9 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
     // Keeps the expiry time within the range of a timestamp.
     private static readonly TimeSpan LifetimeMax = TimeSpan.FromDays(36_500);
 
-    /// <summary>Returns the places that the key rules read to serve a command. Loading them can reveal further places.</summary>
+    /// <summary>
+    /// Returns the places that must be in memory before the key rules can serve a command. Loading them can reveal further places.
+    /// </summary>
     public IEnumerable<ulong> PlacesFor(BucketCommand command) => command switch
     {
         SubmitCommand { Terms.IsReusable: true } submit => PlacesForCall(submit),
@@ -33,7 +36,10 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
         _ => [],
     };
 
-    /// <summary>True if the key's lookup needs no history file. An entity's first run would otherwise be read for every call.</summary>
+    /// <summary>
+    /// Returns true if the key has an open successor run, so that its lookup needs no history file. An entity's first run would otherwise
+    /// be read for every call.
+    /// </summary>
     public bool HasOpenSuccessor(FindCommand find) => BucketOf(find.Place) is { Keys: { } open } bucket
         && open.Of(find.Place).Exists(id => bucket.Find(id) is { IsSuccessor: true, IsOpen: true });
 
@@ -44,13 +50,16 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
             ? latest
             : null;
 
-    /// <summary>Records a call, unless a later one is recorded. <paramref name="retention"/> is its job's own, if any.</summary>
+    /// <summary>
+    /// Records a call, unless a later one is already recorded. <paramref name="retention"/> is the retention of the call's job, if it has
+    /// its own.
+    /// </summary>
     public void Write(KeyRecord record, CallId id, TimeSpan retention = default)
     {
         // A node of release 0.5 would keep every record in memory.
         if (NeededLevel.WhyNot(call, LanguageLevel.OfJobControl) is not null) return;
 
-        // The place is still sealed only if its history file is unreadable.
+        // The place is still archived at this point only if its history file is unreadable.
         if (BucketOf(record.Place) is not { } bucket || bucket.MustLoad(record.Place)) return;
         if (!IsPlausible(id) || CancelMark.Find(bucket, record.ShadowPlace)?.Call >= id) return;
 
@@ -72,7 +81,10 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
     public WorkflowId? FindNewerJob(SubmitCommand submit) =>
         PlaceOfNewerJob(submit) is { } place ? BucketOf(place)!.HolderOf(place, submit.Namespace, submit.Key) : null;
 
-    /// <summary>True if a newer <c>Replace</c> call has followed the job. A job stored after that call already has its arguments.</summary>
+    /// <summary>
+    /// Returns true if a newer <c>Replace</c> call has followed the job. That doesn't apply to a job that was stored after the call,
+    /// because such a job already has the call's arguments.
+    /// </summary>
     public bool WasReplacedLater(WorkflowCells job) =>
         Read(KeyRecord.OfReplacement(job.Submission!.Namespace, job.KeyPlace)) is { } latest && job.Created < latest.Timestamp
         && (job.Call == default ? KeyedJobs.UnixUsOf(job.Created) <= latest.Call.UnixUs : job.Call < latest.Call);

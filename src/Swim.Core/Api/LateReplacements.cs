@@ -9,8 +9,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Decides what becomes of a <c>Replace</c> call that arrives after a newer one, as an outbox row can. Its own arguments would restore
-/// an old value, and dropping it would hide its commit from a job that reads the database. So it runs with the newer job's arguments.
+/// Decides what happens to a <c>Replace</c> call that arrives after a newer one with the same job key, as a row from an outbox can. Running
+/// it with its own arguments would restore an old value. Dropping it would hide its transaction from a job that reads the database. So it
+/// runs with the newer job's arguments.
 /// </summary>
 internal sealed class LateReplacements(ReplicaCall call, CellStore store, KeyHistory history)
 {
@@ -32,7 +33,7 @@ internal sealed class LateReplacements(ReplicaCall call, CellStore store, KeyHis
         };
     }
 
-    /// <summary>Returns the newer job if somebody has cancelled or deleted it. The late call must not bring that work back.</summary>
+    /// <summary>Returns the newer job if a user has cancelled or deleted it. The late call must not bring that work back.</summary>
     public WorkflowId? FindWithdrawnSuccessor(SubmitCommand submit) =>
         history.FindNewerJob(submit) is { } id && (store.Find(id) is not { } newer || (Overrides(newer, submit) && WasCancelled(newer)))
             ? id
@@ -41,11 +42,12 @@ internal sealed class LateReplacements(ReplicaCall call, CellStore store, KeyHis
     private static bool WasCancelled(WorkflowCells job) =>
         job.Cause is StopCause.Cancelled or StopCause.KeepEffects or StopCause.RolledBack;
 
+    // Returns true if the newer job does the same work, and the late call's sender has the grants to run it.
     private bool Overrides(WorkflowCells newer, SubmitCommand submit)
     {
         if (newer is not { IsComplete: true, Definition: { } definition }) return false;
 
-        // The mark alone decides which calls a cancellation by key reaches.
+        // For a cancellation by key, only its `CancelMark` decides which calls it affects.
         if (CancelMark.Find(newer.Home!, newer.KeyPlace) is { } mark && newer.IsCancelledBy(mark)) return false;
         var isSameWork = definition.Name == store.Read(submit.Definition)?.Name || submit.Aliases.Contains(definition.Name);
         return isSameWork && Operations.WhyNotAllowed(submit.By, GuardedTools.Of(definition.Template ?? definition)) is null;

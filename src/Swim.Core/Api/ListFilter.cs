@@ -3,10 +3,13 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
-/// <summary>What many workflows have in common, and lists choose by.</summary>
+/// <summary>The list criteria that many workflows have in common. Workflows of one kind can be accepted or excluded together.</summary>
 internal readonly record struct RunKind(string Namespace, string Name, WorkflowState State, bool IsChild);
 
-/// <summary>The conditions of a list, for workflows in memory and in history files alike.</summary>
+/// <summary>
+/// Evaluates the filters of a <c>ListCommand</c>. Workflows in memory and rows in history files use the same methods, so that a list
+/// doesn't depend on where a workflow is stored.
+/// </summary>
 internal static class ListFilter
 {
     public static bool Admits(this ListCommand list, in RunKind kind) =>
@@ -21,11 +24,17 @@ internal static class ListFilter
     public static bool Admits(this ListCommand list, RunActivity activity) =>
         list.Activities == 0 || (activity != RunActivity.None && (list.Activities & (1 << (int)activity)) != 0);
 
-    /// <summary>The ID tells where the key is not known, as in the rows of older history files.</summary>
+    /// <summary>
+    /// Matches the key filter. If the key isn't known, as in the rows of older history files, the key's hash in the workflow ID is compared
+    /// instead.
+    /// </summary>
     public static bool AdmitsKey(this ListCommand list, WorkflowId id, string key) =>
         list.Key.Length == 0 || key == list.Key || (key.Length == 0 && id.Place == WorkflowId.PlaceOf(list.Namespace, list.Key));
 
-    /// <summary>By ID, and by the end of the time range. Whoever goes through workflows stops at its beginning.</summary>
+    /// <summary>
+    /// Matches the ID prefix and the end of the time range. The start of the range isn't checked, because scans go from newest to oldest
+    /// and stop there.
+    /// </summary>
     public static bool Admits(this ListCommand list, ListPlace place) =>
         (list.Search is not { UntilUnixMs: not 0 and var until } || place.Created.PhysicalMs < until)
         && (list.IdPrefix.Length == 0 || place.Id.ToString().StartsWith(list.IdPrefix, StringComparison.Ordinal));
@@ -40,7 +49,10 @@ internal static class ListFilter
     public static bool IsError(this RunSearch search, string code, string message) =>
         code.Equals(search.Error, StringComparison.OrdinalIgnoreCase) || message.Contains(search.Error, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The first and the last place of the IDs that begin so. Null where that is too short to name a bucket, or no ID.</summary>
+    /// <summary>
+    /// Returns the range of placement hashes (first halves of workflow IDs) that start with the prefix. Returns null if the prefix is too
+    /// short to identify a bucket, or isn't hexadecimal.
+    /// </summary>
     public static (ulong First, ulong Last)? PlacesOf(string idPrefix)
     {
         const int PlaceDigits = 16;
@@ -52,7 +64,7 @@ internal static class ListFilter
                 : null;
     }
 
-    // Asked of every workflow, so it allocates nothing.
+    // This runs for every workflow, so it avoids allocations.
     private static bool HasAll(IReadOnlyList<string> labels, IReadOnlyList<string> wanted)
     {
         for (var at = 0; at < wanted.Count; at++)
@@ -63,6 +75,7 @@ internal static class ListFilter
         return true;
     }
 
+    // A label has the form `name=value`. A filter without a value matches any label with that name.
     private static bool Has(IReadOnlyList<string> labels, string wanted)
     {
         for (var at = 0; at < labels.Count; at++)

@@ -7,12 +7,13 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Gathers lists over the cluster: each bucket is asked of one acting owner, of the next one where that does not answer, until
-/// <see cref="ReplicaSettings.ListTimeout"/>; what is missing then is said.
+/// Serves lists across the cluster by scatter-gather. Each bucket is requested from one acting owner, and from the next owner if that one
+/// doesn't reply. After <see cref="ReplicaSettings.ListTimeout"/>, the reply is sent with the buckets that are still missing. This class
+/// also receives such requests from other nodes.
 /// </summary>
 internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, ListHandler.Listing list)
 {
-    /// <summary>Lists that are gathered at once; more are refused.</summary>
+    /// <summary>The maximum number of lists in progress. Further ones are rejected.</summary>
     public const int GatheringsMax = 64;
 
     private static readonly Refused Busy = new(
@@ -22,11 +23,13 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
     private readonly SortedDictionary<long, Gathering> _byRequest = [];
     private long _requests;
 
-    /// <summary>Makes this node's part of a list, from the buckets that are served here.</summary>
-    /// <remarks>Or gives null, and calls <paramref name="later"/>: with the part, or with null where it has failed.</remarks>
+    /// <summary>Builds this node's part of a list, from the buckets that it can serve.</summary>
+    /// <remarks>
+    /// If that takes longer, it returns null and calls <paramref name="later"/> with the part, or with null after a failure.
+    /// </remarks>
     public delegate PageReply? Listing(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> later);
 
-    /// <summary>A list asked for by this node's own API.</summary>
+    /// <summary>Starts gathering a list that this node's API has requested.</summary>
     public void OnCommand(long commandId, PageCommand command)
     {
         var refusal = _gatherings.Count >= GatheringsMax ? Busy : NeededLevel.WhyNot(call, command.OwnerLevel);
@@ -34,7 +37,9 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
         else Ask(_gatherings[commandId] = new Gathering(commandId, command, call.Now.Ticks));
     }
 
-    /// <summary>Another node, or this one, asks for the part of a list. A node that may still lack writes lists nothing.</summary>
+    /// <summary>
+    /// Serves a request for this node's part of a list. A bucket in which this node may still be missing writes is reported as missing.
+    /// </summary>
     public void OnForward(Origin asker, PageCommand command)
     {
         var (served, missing) = (new BucketSet(), new BucketSet());
@@ -45,15 +50,15 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
         if (part is not null) asker.Answer(call, part);
         else if (call.Placement.LevelOf(asker.Node) >= ListUnderWay.Level) call.Send(asker.Node, new ListUnderWay(asker.Request));
 
-        // If the disk has filled meanwhile, the part may tell of what the log lacks.
+        // If the disk has become full in the meantime, the part may reveal changes that aren't in the log.
         void AnswerLater(PageReply? found) =>
             asker.Answer(call, found is null || (call.IsDiskFull && !wasDiskFull) ? command.PageOf([], false, command.Buckets) : found);
     }
 
-    /// <summary>A part will take longer.</summary>
+    /// <summary>Handles an owner's report that its part will take longer.</summary>
     public void OnUnderWay(NodeId from, long request) => _byRequest.GetValueOrDefault(request)?.Await(request, from);
 
-    /// <summary>A part came.</summary>
+    /// <summary>Handles an owner's part of a list.</summary>
     public void OnAnswer(NodeId from, long request, PageReply answer)
     {
         if (!_byRequest.TryGetValue(request, out var gathering) || !gathering.Take(request, from, answer)) return;
@@ -61,7 +66,7 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
         if (gathering.IsDone) Finish(gathering);
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Finishes the lists that have timed out, and retries overdue parts at other owners.</summary>
     public void Tend()
     {
         foreach (var gathering in _gatherings.Values.ToList())
@@ -78,7 +83,7 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
         }
     }
 
-    // A bucket with workflows that this node cannot read is listed by an owner that can.
+    // A bucket with workflows that this node's version can't read is left to an owner that can read them.
     private bool Serves(int bucket) => call.Placement.Acts(bucket) && !initialSync.IsUnderWay(bucket) && call.MayTell(bucket)
         && (store.System.Level.Value <= call.Settings.Level
             || store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);

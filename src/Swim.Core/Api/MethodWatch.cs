@@ -8,7 +8,11 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Api;
 
-/// <summary>Notices the runs of workflow methods that need an operator, among those that this node plans.</summary>
+/// <summary>
+/// Periodically checks the workflow method runs that this node plans, and finds those that need an operator. A run qualifies if it waits
+/// for a quorum, is blocked, or is approaching a journal limit. The result feeds the node's health, and a notice is logged at most once an
+/// hour for each kind of problem.
+/// </summary>
 internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable runs, JournalAgreement agreement)
 {
     private const int CauseBytesMax = 512;
@@ -16,7 +20,7 @@ internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable ru
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan NoticePeriod = TimeSpan.FromHours(1);
 
-    // The period grows with the number of runs, so that looking takes a fixed share of the time.
+    // The period grows with the number of runs, so that checking takes a fixed share of the time.
     private static readonly TimeSpan PeriodPerRun = TimeSpan.FromMilliseconds(0.5);
 
     private readonly Dictionary<string, long> _noticeTicks = [];
@@ -27,7 +31,7 @@ internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable ru
 
     public MethodHealth Health { get; private set; }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Continues the scan of the open runs if one is due, and updates <c>Health</c> when the scan is complete.</summary>
     public void Tend()
     {
         if (call.Now.Ticks < _lookTicks || (runs.OpenMethods.Count == 0 && _failing.Count == 0 && Health == default)) return;
@@ -48,7 +52,7 @@ internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable ru
         Health = new MethodHealth(stalled.Count, blocked.Count, large.Count, text.Length == 0 ? null : text);
     }
 
-    // Returns true once it has been through all runs.
+    // Scans the next batch of runs. Returns true once all runs have been scanned.
     private bool LookAtNext()
     {
         var step = runs.OpenMethods.From(_next).Take(LooksPerTick).ToList();
@@ -66,7 +70,8 @@ internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable ru
     private static string CauseOf(TaskFailure block) =>
         MethodWords.OfBlock(block with { Message = CellPayloads.Clip(block.Message, CauseBytesMax).ReplaceLineEndings(" ") });
 
-    // A run counts from the second look at the same failing decision, and goes on counting while that is tried again.
+    // A run counts as blocked from the second scan that finds the same decision failing, and continues to count while that decision is
+    // retried.
     private List<WorkflowCells> FindBlocked(List<WorkflowCells> planned)
     {
         var blocked = new List<WorkflowCells>();

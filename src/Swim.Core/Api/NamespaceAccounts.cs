@@ -6,12 +6,14 @@ using Swim.Core.Replication;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Admits workflows to the namespaces whose count this node keeps. The count is what planners have reported, and what was admitted and is
-/// in no report yet. In memory only: planners repeat their reports. Design: docs/internals/execution.md.
+/// Enforces the limits of the namespaces for which the ring has chosen this node. An owner asks it before storing a new workflow in such a
+/// namespace. Usage is the sum of the planners' reports and of the workflows that were admitted but aren't in a report yet. It is kept only
+/// in memory, because planners repeat their reports. See docs/internals/execution.md.
 /// </summary>
 internal sealed class NamespaceAccounts(ReplicaCall call, CellStore store)
 {
-    // After this time a planner is gone, or an admitted workflow was not stored.
+    // After this time, a planner that hasn't reported is assumed to be gone, and an admitted workflow that no report includes was never
+    // stored.
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ComeBack = TimeSpan.FromSeconds(1);
 
@@ -25,6 +27,9 @@ internal sealed class NamespaceAccounts(ReplicaCall call, CellStore store)
         foreach (var id in report.Counted) account.Admitted.Remove(id);
     }
 
+    /// <summary>
+    /// Admits a workflow and returns the usage before it, or returns a rejection. A command without an ID only reads the usage.
+    /// </summary>
     public Reply Admit(AdmitCommand command)
     {
         if (!store.System.Limits.TryGetValue(command.Namespace, out var limits)) return new NamespaceUse(0, 0);
@@ -37,7 +42,7 @@ internal sealed class NamespaceAccounts(ReplicaCall call, CellStore store)
         return use;
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Drops expired reports and admissions, and namespaces that no longer have limits.</summary>
     public void Tend()
     {
         foreach (var (name, account) in _accounts)
@@ -59,7 +64,7 @@ internal sealed class NamespaceAccounts(ReplicaCall call, CellStore store)
         $"The namespace '{limits.Name}' has reached its limit of {what}. Try again later, or raise it with 'swim namespace set'.")
         { RetryAfter = wait };
 
-    // A token bucket that holds one period's submissions, as the time at which it is full again.
+    // The rate limit is a token bucket that holds one period's submissions. It is represented by the time at which it is full again.
     private Refused? Charge(Account account, NamespaceLimits limits)
     {
         if (limits.Rate == 0) return null;

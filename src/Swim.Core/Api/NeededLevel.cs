@@ -6,19 +6,22 @@ using Swim.Core.Replication;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// What a command needs of the cluster: that every member, down or not, understands its language level, and that the cluster uses the
-/// level before anything of it is stored. Design: docs/internals/network-and-upgrades.md.
+/// Checks that the cluster supports a command's language level, the version number that tells which nodes understand a feature. Every
+/// member must support the level, even a member that is down. The cluster must also have been raised to that level before anything that
+/// needs it is stored. See docs/internals/network-and-upgrades.md.
 /// </summary>
 internal static class NeededLevel
 {
-    /// <summary>The answer of an owner that stores a workflow and cannot read it.</summary>
+    /// <summary>The reply of an owner that stores a workflow, but is too old to read it.</summary>
     public static Refused NotReadable =>
         new(RefusalReason.Unavailable, "NEWER_LANGUAGE", "This node's version is too old to read the workflow. Another node can answer.");
 
-    /// <summary>The level that the cluster has to use for the command; 0 for all that the first release has.</summary>
+    /// <summary>
+    /// Returns the level that the cluster must use for the command. It is 0 for everything that the first release supports.
+    /// </summary>
     public static int Of(BucketCommand command, int least = 0) => Math.Max(command.ClusterLevel, least);
 
-    /// <summary>The refusal that names the member which does not understand that level; null where all do.</summary>
+    /// <summary>Returns a rejection that names a member which doesn't support the level, or null if all members support it.</summary>
     public static Refused? WhyNot(ReplicaCall call, int level)
     {
         if (level == 0 || call.Placement.Lowest is not { } lowest || lowest.Meta.Level >= level) return null;
@@ -27,7 +30,7 @@ internal static class NeededLevel
             + $"only {lowest.Meta.Level}. Upgrade it, or remove it with 'swim remove' if it does not come back.");
     }
 
-    /// <summary>Why an owner does not store it now; null where it does.</summary>
+    /// <summary>Returns the reason why this owner can't store the command's data yet, or null if it can.</summary>
     public static Refused? WhyNotStore(ReplicaCall call, CellStore store, BucketCommand command)
     {
         if (Of(command) is var level && WhyNot(call, level) is { } refusal) return refusal;

@@ -6,15 +6,18 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Api;
 
-/// <summary>A workflow or schedule that is set aside on this node. Namespace and name are empty where it is not stored here.</summary>
+/// <summary>
+/// A workflow or schedule that this node has quarantined, because it repeatedly crashed or hung the node. The namespace and the schedule's
+/// name are empty if the node doesn't store it.
+/// </summary>
 public sealed record Offender(WorkflowId Id, string Namespace, string Schedule);
 
-/// <summary>It was deleted, and is set aside no longer.</summary>
+/// <summary>Reports that a quarantined workflow or schedule was deleted, which ends its quarantine.</summary>
 public sealed record OffenderDeleted(WorkflowId Id) : Notice;
 
 /// <summary>
-/// The workflows and schedules that are set aside because they stopped this node. Even to show one might stop it again, so every command
-/// is refused but the deletion, which reads nothing of the document. Design: docs/internals/state.md.
+/// Guards the workflows and schedules that are quarantined because they crashed or hung this node. Even reading one could stop the node
+/// again, so every command about it is rejected. The exception is deletion, which doesn't read the document. See docs/internals/state.md.
 /// </summary>
 internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter writes)
 {
@@ -22,7 +25,9 @@ internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter wri
 
     public IReadOnlyList<Offender> All => [.. Ids.Select(Describe)];
 
-    /// <summary>Why a command about that workflow or schedule is refused; null where it is not.</summary>
+    /// <summary>
+    /// Returns the rejection for a command about a quarantined workflow or schedule, or null if the command may be served.
+    /// </summary>
     public Refused? WhyNot(Command command, WorkflowId id)
     {
         if (Ids.Count == 0 || Find(command, id) is not { } root || (root == id && IsDeletion(command))) return null;
@@ -34,7 +39,10 @@ internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter wri
             $"{what} has stopped {call.Placement.NameOf(call.Self)} twice, and is set aside there. Delete it{where} with '{how}'.");
     }
 
-    /// <summary>Carries out the deletion of one. The command then finds it deleted, and is answered as a repeated one is.</summary>
+    /// <summary>
+    /// Carries out the command if it deletes a quarantined workflow or schedule. The normal handler then finds it already deleted, and
+    /// replies as it does to a repeated deletion.
+    /// </summary>
     public void Delete(Command command, WorkflowId id)
     {
         if (Ids.Count == 0 || !IsDeletion(command) || Find(command, id) != id) return;
@@ -42,7 +50,7 @@ internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter wri
         if (store.Find(id) is null || IsDeleted(id)) Release(id);
     }
 
-    /// <summary>Another owner may have deleted one.</summary>
+    /// <summary>Releases the quarantined entries that another owner has deleted.</summary>
     public void Tend()
     {
         if (Ids.Count == 0) return;
@@ -51,7 +59,7 @@ internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter wri
 
     private static bool IsDeletion(Command command) => command is DeleteCommand or ScheduleCommand { Action: ScheduleAction.Delete };
 
-    // In another namespace it does not exist.
+    // Returns the quarantined top-level workflow of the command's subject, or null. A workflow in another namespace counts as nonexistent.
     private WorkflowId? Find(Command command, WorkflowId id)
     {
         var cells = store.Find(id);

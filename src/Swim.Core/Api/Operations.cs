@@ -13,7 +13,11 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-/// <summary>Carries out what somebody does to a workflow by hand, in one record. Design: docs/internals/execution.md.</summary>
+/// <summary>
+/// Carries out one manual operation on a workflow, such as a retry, pause, rescheduling, rollback or deletion. All writes of an operation
+/// go into one log record. Most operations also write an <c>Intervention</c> cell, which appears in the history and makes a repeated
+/// request harmless. <c>WorkflowChangeServer</c> creates an instance for each command. See docs/internals/execution.md.
+/// </summary>
 internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory keys, WorkflowCells cells)
 {
     public static readonly Operated Done = new(AckLevel.None, [], 0);
@@ -48,7 +52,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory 
         var choice = cells.Method is null ? new RetryChoice(cells, command) : MethodRetry.ChoiceOf(cells);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
         if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.WhyNot(cells, command) is { } unfit) return unfit;
-        // What a failed undo holds back comes first.
+        // Failed compensations are retried first, and alone, because the rest of the workflow waits for them.
         if (((undos.Count > 0 ? null : choice.Choose()) ?? WhyNotStart(command)) is { } refusal) return refusal;
         var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
         var steps = undos.Count == 0 && cells.Method is not null ? MethodRetry.ChildrenToReopen(cells).ToList() : [];
@@ -70,6 +74,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory 
             + "For that, use 'compensate'."
         : "";
 
+    // The operation makes the workflow's tasks run, so the caller needs the grants for all of their tools.
     private Refused? WhyNotStart(OperateCommand command) => WhyNotAllowed(
         command.By,
         _root.Tree().Select(static one => one.Definition!.Template ?? one.Definition)
@@ -82,26 +87,30 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory 
         return reply;
     }
 
-    /// <summary>Who starts the programs of somebody else needs the grants for them.</summary>
+    /// <summary>
+    /// Returns a rejection unless the caller has grants for all of the tools. That is required to start work that another user has
+    /// submitted.
+    /// </summary>
     public static Refused? WhyNotAllowed(Principal? by, IEnumerable<string> tools) =>
         by?.Grants is { } grants && tools.FirstOrDefault(tool => !grants.MayUse(tool)) is { } missing
             ? Refuse("PERMISSION_DENIED", $"The workflow can use {missing}, and the token of {by.Name} has no grant for that.")
             : null;
 
-    /// <summary>The same for the runs of a schedule, which have the grants of whoever saved it.</summary>
+    /// <summary>Checks the grants for starting a run of a schedule. Such a run has the grants of the user who saved the schedule.</summary>
     public static Refused? WhyNotAllowed(Principal by, StoredSchedule stored, CellStore store, WorkflowId schedule)
     {
         var definition = store.Find(schedule)?.BytesOf(stored.Definition) is { } bytes ? store.Read(bytes) : null;
         return WhyNotAllowed(by, stored.Tools.Concat(PrivateHttpOf(stored.By, definition)));
     }
 
-    // Addresses are made at run time, so every request counts. So does a document that has not arrived whole.
+    // URLs are built at run time, so any HTTP task may reach a private address. The same is assumed for a document that hasn't fully
+    // arrived.
     private static IEnumerable<string> PrivateHttpOf(Principal? owner, WorkflowDefinition? definition) =>
         (definition is null || GuardedTools.HasHttp(definition)) && owner?.Grants.MayUse(Grants.PrivateHttp) == true
             ? [Grants.PrivateHttp]
             : [];
 
-    // On a run that has ended, it only settles a fork.
+    // On a finished run, a forced cancellation only resolves a fork.
     private Reply Force(ForceCancelCommand command)
     {
         if (cells.Method is null) return Refuse("NOT_A_METHOD", "Only the run of a workflow method needs force. Cancel this workflow without.");
@@ -154,7 +163,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, KeyHistory 
         if (cells.OutlivingRun is { } newest)
             return Refuse("WORKFLOW_CONTINUED", $"This run holds the key of its chain. First delete the chain's newest run, {newest}.");
         if (cells.MayLackNewestRun) return OwnerRefusals.NotYet;
-        // Children that nothing follows are left to the collector.
+        // Children that are no longer part of the tree are left to the garbage collector.
         foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
             writes.Write(
                 new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(one.Created, one.Run!.Outcome)));

@@ -4,13 +4,13 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Api;
 
-/// <summary>Who asked for something: a node, and the number that it gave the request.</summary>
+/// <summary>Identifies where the reply to a forwarded command goes: the requesting node, and the number that it gave the request.</summary>
 internal readonly record struct Origin(NodeId Node, long Request)
 {
-    /// <summary>True for this node's own API, which is answered within the turn.</summary>
+    /// <summary>True if the command came from this node's own API, so that the reply is delivered within the turn.</summary>
     public bool IsOwn { get; init; }
 
-    /// <summary>Sends the reply, unless it is null: then it follows later.</summary>
+    /// <summary>Sends the reply. A null reply is ignored, because it means that the handler replies later.</summary>
     public void Answer(ReplicaCall call, Reply? reply)
     {
         if (reply is not null) call.Send(Node, new ForwardAnswer(Request, reply), IsOwn);

@@ -6,15 +6,21 @@ using static Swim.Core.Contract.OverviewPart;
 
 namespace Swim.Core.Api;
 
-/// <summary>Adds workflows up to an <see cref="OverviewPart"/>.</summary>
+/// <summary>
+/// Aggregates workflows into an <see cref="OverviewPart"/>, which is one owner's share of the dashboard's overview. It counts workflows by
+/// activity and concern, groups failures and waiting tasks, and builds a time series. A slot here is one interval of that series, and the
+/// last slot contains the current time.
+/// </summary>
 internal sealed class OverviewTally(long nowMs)
 {
-    // Codes and tools come from users. Further ones are in the other counts, but have no line.
+    // Error codes and tools come from users, so their number is limited. Further ones are included in the totals, but get no row.
     private const int DistinctMax = 10 * ListedMax;
 
     private static readonly int ConcernBits = Enum.GetValues<Concerns>().Length - 1;
 
     private readonly long _lastSlot = nowMs / SlotMs;
+
+    // `_openDeltas` and `_scheduledDeltas` hold the change in each slot. `ToPart` adds them up to running totals.
     private readonly int[] _succeeded = new int[SlotCount], _failed = new int[SlotCount], _opened = new int[SlotCount];
     private readonly int[] _scheduled = new int[SlotCount];
     private readonly int[] _activities = new int[RunBrief.ActivityCount];
@@ -38,10 +44,10 @@ internal sealed class OverviewTally(long nowMs)
         else if (run.Outcome != WorkflowState.Cancelled) _failed[end]++;
     }
 
-    /// <summary>True where an end at that time shows in the slots.</summary>
+    /// <summary>Returns true if a workflow that finished at this time falls within the time series.</summary>
     public bool IsRecent(long unixMs) => SlotOf(unixMs) >= 0;
 
-    /// <summary>True where a workflow with these times was open at the end of a slot.</summary>
+    /// <summary>Returns true if a workflow with these times was open at the end of some slot.</summary>
     public bool WasOpen(long createdMs, long finishedMs) => SlotOf(finishedMs) > Math.Max(0, SlotOf(createdMs));
 
     public void AddWaiting(TaskNeed need, int count, bool isServed)
@@ -76,7 +82,8 @@ internal sealed class OverviewTally(long nowMs)
         };
     }
 
-    // Past activities are not stored. What is scheduled now counts so since its submission, and a job until the end of its delay.
+    // Past activities aren't stored, so this is an approximation. A workflow that is scheduled now counts as scheduled since its
+    // submission, and any other delayed job counts until its delay ended.
     private void AddScheduled(long createdMs, RunSummary run, RunActivity activity)
     {
         var begin = Math.Max(0, SlotOf(createdMs));
@@ -100,6 +107,6 @@ internal sealed class OverviewTally(long nowMs)
             : (group.Count + 1, failure, endedMs);
     }
 
-    // Negative before the first. Another node's clock may be ahead.
+    // Returns -1 for a time before the first slot. A future time, which another node's clock can produce, maps to the last slot.
     private int SlotOf(long unixMs) => (int)Math.Clamp((unixMs / SlotMs) - _lastSlot + SlotCount - 1, -1, SlotCount - 1);
 }

@@ -9,8 +9,9 @@ using Swim.Core.Runs.Activities;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Makes this owner's part of an overview. That takes a look at each workflow, so a part is kept for a time that grows with their
-/// number: however many pages are open, they take a small, fixed share of the loop.
+/// Builds and caches this owner's part of the dashboard's overview. Building a part scans every workflow in memory, so the part is cached
+/// for a time that grows with their number. However many dashboards are open, they then take only a small, fixed share of the state loop's
+/// time.
 /// </summary>
 internal sealed class Overviews(ReplicaCall call, Offers offers, JournalAgreement agreement)
 {
@@ -19,14 +20,14 @@ internal sealed class Overviews(ReplicaCall call, Offers offers, JournalAgreemen
 
     private readonly List<(string Namespace, BucketSet Buckets, long UntilTicks, OverviewPart Part)> _kept = [];
 
-    /// <summary>The part that is kept, or null.</summary>
+    /// <summary>Returns the cached part for these buckets, or null.</summary>
     public OverviewPart? Find(string @namespace, BucketSet served)
     {
         _kept.RemoveAll(one => one.UntilTicks <= call.Now.Ticks);
         return _kept.Find(one => one.Namespace == @namespace && one.Buckets.Bytes.SequenceEqual(served.Bytes)).Part;
     }
 
-    /// <summary>Begins to count what is in memory.</summary>
+    /// <summary>Creates the scan that counts the workflows in memory.</summary>
     public Count Begin(string @namespace, BucketSet served)
     {
         var tally = new OverviewTally(call.Now.WallMs);
@@ -41,14 +42,14 @@ internal sealed class Overviews(ReplicaCall call, Offers offers, JournalAgreemen
         return part;
     }
 
-    /// <summary>A count that is under way.</summary>
+    /// <summary>A scan in progress, which adds each run to a tally.</summary>
     internal sealed class Count(ReplicaCall call, string @namespace, BucketSet served, OverviewTally tally, ConcernFinder finder) : IRunScan
     {
         private int _runs;
 
         public OverviewTally Tally => tally;
 
-        /// <summary>How long its result is worth keeping.</summary>
+        /// <summary>How long to cache the result, which is proportional to the work of the scan.</summary>
         public TimeSpan Life => (_runs * LifePerWorkflow) + (finder.TasksSeen * LifePerTask);
 
         public bool Take(ListPlace place, DerivedRun run)

@@ -4,7 +4,10 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Api;
 
-/// <summary>What an owner says that cannot serve a command now. The node that asked tries the next one.</summary>
+/// <summary>
+/// The rejections that an owner sends if it can't serve a command right now. Their reason is Unavailable, which makes the forwarding node
+/// try the next owner.
+/// </summary>
 internal static class OwnerRefusals
 {
     public static readonly Refused NotOwner =
@@ -16,7 +19,7 @@ internal static class OwnerRefusals
     public static readonly Refused NotYet =
         new(RefusalReason.Unavailable, "NOT_YET_HERE", "This node is still copying the workflow's data. Try again.");
 
-    /// <summary>Returns why this node can't change a workflow that it holds, or null.</summary>
+    /// <summary>Returns the reason why this node can't change a workflow that it stores, or null if it can.</summary>
     public static Refused? WhyNotChange(ReplicaCall call, WorkflowCells cells)
     {
         if (!call.Placement.Acts(cells.Bucket)) return NotOwner;

@@ -6,7 +6,10 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Api;
 
-/// <summary>Holds the commands that wait for something to happen in a workflow method's run, such as a reply or a handover.</summary>
+/// <summary>
+/// Holds the commands that wait for progress in a workflow method's run, such as the method's reply to a request or the handover to a
+/// successor run. Each command has a function that is polled whenever the run advances.
+/// </summary>
 internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
 {
     private readonly WaitsByWorkflow<Parked> _waits = new();
@@ -14,8 +17,8 @@ internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
     public bool Has(WorkflowId run) => _waits.Of(run) is not null;
 
     /// <summary>
-    /// Returns the reply of <paramref name="poll"/> if it has one now. Otherwise it returns null, polls again when the run advances,
-    /// and sends <paramref name="timeoutReply"/> once the wait is over.
+    /// Returns the reply of <paramref name="poll"/> if it has one now. Otherwise it returns null, polls again whenever the run advances,
+    /// and sends <paramref name="timeoutReply"/> if the wait expires.
     /// </summary>
     public Reply? Park(Origin asker, WorkflowCells run, TimeSpan wait, Func<WorkflowCells, Reply?> poll, Reply timeoutReply)
     {
@@ -24,7 +27,7 @@ internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
         return null;
     }
 
-    /// <summary>Answers the calls that a change of the run, or the passing of time, has settled.</summary>
+    /// <summary>Replies to the run's commands that now have a result, or have timed out.</summary>
     public void Review(WorkflowId id)
     {
         if (_waits.Of(id) is not { } waits || !call.MayTell(Buckets.BucketOf(id.Place))) return;
@@ -48,7 +51,7 @@ internal sealed class ParkedCalls(ReplicaCall call, CellStore store)
         foreach (var run in _waits.All()) Review(run);
     }
 
-    // Most changes of a run can't settle a call, and one run may have thousands of them.
+    // Commands are polled only when this value changes. Most changes of a run can't complete a command, and one run may have thousands.
     private static (ulong Entry, bool IsLinked, bool HasFinished) ProgressOf(WorkflowCells run) =>
         (run.Method!.Journal.Tail?.Id ?? 0, run.NextRun is not null, run.Method!.HasFinished);
 

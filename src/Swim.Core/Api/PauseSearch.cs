@@ -6,8 +6,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Sends a resume to all other live members after an owner has answered "not paused". That owner may still be joining, and then only the
-/// restored node, which isn't necessarily an owner, knows about the pause.
+/// Sends the command that resumes a restored cluster to all other live members, after an owner of the system bucket has replied "not
+/// paused". That owner may still be joining. In that case only the restored node, which isn't necessarily an owner, knows about the pause.
+/// <c>CommandRelay</c> drives the search.
 /// </summary>
 internal sealed class PauseSearch
 {
@@ -27,7 +28,7 @@ internal sealed class PauseSearch
         var members = placement.LivePeers.Append(call.Self);
         _awaited = [.. members.Where(member => member != answeredBy && placement.LevelOf(member) >= LanguageLevel.OfBackups)];
 
-        // A paused member may wait for acknowledgments before it answers. A silent member must not make the client time out.
+        // A paused member may wait for acknowledgments before it replies. A silent member must not make the client time out.
         var latestTicks = relay.BegunTicks + (settings.CommandTimeout - settings.AckTimeout).Ticks;
         _deadlineTicks = Math.Min(call.Now.After(2 * settings.AckTimeout), latestTicks);
     }
@@ -37,7 +38,7 @@ internal sealed class PauseSearch
 
     public bool IsFinished => Reply.WasPaused || _awaited.All(_call.Placement.IsDown) || _call.Now.Ticks >= _deadlineTicks;
 
-    /// <summary>Sends the command to the members that haven't answered, and repeats it in case a message is lost.</summary>
+    /// <summary>Sends the command to the members that haven't replied, and repeats it in case a message is lost.</summary>
     public void SendIfDue()
     {
         if (_call.Now.Ticks < _nextSendTicks) return;
@@ -45,7 +46,9 @@ internal sealed class PauseSearch
         foreach (var member in _awaited) _call.Send(member, new Forward(_relay.Request, _relay.Command), _relay.MayServeInTurn);
     }
 
-    /// <summary>Records a member's answer. A rejection never becomes the reply, so an unhealthy member can't cause an error.</summary>
+    /// <summary>
+    /// Records a member's reply. A rejection never becomes the client's reply, so an unhealthy member can't cause an error.
+    /// </summary>
     public void OnAnswer(NodeId member, Reply answer)
     {
         if ((answer as Refused)?.Code != OwnerRefusals.NotYet.Code) _awaited.Remove(member);

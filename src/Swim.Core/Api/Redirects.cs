@@ -9,12 +9,15 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Rejects a command for a run that has continued as a new one, and names the run at which to repeat it. A command that arrives during the
-/// handover waits for its end. Design: docs/internals/entities.md.
+/// Redirects a command for a workflow method's run that has continued as a new run. The redirect is a rejection that names the run at which
+/// to repeat the command. A command that arrives during the handover to the new run waits until the handover is complete. See
+/// docs/internals/entities.md.
 /// </summary>
 internal sealed class Redirects(ReplicaCall call, CellStore store, ParkedCalls parked)
 {
-    /// <summary>Redirects a command that is safe to repeat to the newest run. If the run hasn't continued, it is served.</summary>
+    /// <summary>
+    /// Redirects a command that is safe to repeat to the newest run. If the run hasn't continued, this serves the command instead.
+    /// </summary>
     public Reply? RedirectOrServe(Origin asker, WorkflowCells run, Func<Reply?> serve)
     {
         if (run is not { Lineage: null, Method: { } method }) return serve();
@@ -23,11 +26,11 @@ internal sealed class Redirects(ReplicaCall call, CellStore store, ParkedCalls p
         return AfterHandover(asker, run, static continued => To(continued.NewestRun));
     }
 
-    /// <summary>Redirects a signal that a run has not received, and whose journal ends with the decision to continue.</summary>
+    /// <summary>Redirects a signal that the run didn't receive before it decided to continue as a new run.</summary>
     public Reply? Redirect(Origin asker, WorkflowCells run, SignalCommand signal) =>
         AfterHandover(asker, run, continued => RedirectOf(continued, signal));
 
-    /// <summary>Returns the rejection of such a signal, or null during the handover.</summary>
+    /// <summary>Returns the redirect for such a signal, or null during the handover.</summary>
     public Refused? RedirectOf(WorkflowCells run, SignalCommand signal) =>
         To(run.NextRun is { } next && signal.MaySkipRuns && !MayHaveCopied(run, next, signal) ? run.NewestRun : run.NextRun);
 
@@ -41,8 +44,9 @@ internal sealed class Redirects(ReplicaCall call, CellStore store, ParkedCalls p
     private Reply? AfterHandover(Origin asker, WorkflowCells run, Func<WorkflowCells, Reply?> redirect) =>
         parked.Park(asker, run, call.Settings.AckTimeout, redirect, OwnerRefusals.NotYet);
 
-    // Skipping the run that received a copy would deliver the signal twice. This owner may lack the signal's cell, so it must prove that
-    // it has all that were copied: by their hash, or because it has everything that is as old as the handover.
+    // The handover copies unreceived signals to the next run, and skipping that run would deliver such a signal twice. This owner may be
+    // missing the signal's cell. So it must prove that it has all copied signals, either by their hash or because it has every write that
+    // is as old as the handover.
     private bool MayHaveCopied(WorkflowCells run, SuccessorLink next, SignalCommand signal)
     {
         var inbox = run.Method!.Journal.Inbox;

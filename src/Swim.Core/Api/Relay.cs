@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
-/// <summary>The state of one forwarded command.</summary>
+/// <summary>
+/// The state of one command while <c>CommandRelay</c> forwards it to the owners of its bucket: which owner was asked last, and what the
+/// owners have replied so far. <c>OnReply</c> is called once with the final reply.
+/// </summary>
 internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> Answer, long BegunTicks)
 {
     public required NodeId[] Owners { get; set; }
@@ -19,32 +22,34 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
 
     public bool HasNext => Next < Owners.Length;
 
-    /// <summary>How many passes over all owners have timed out.</summary>
+    /// <summary>The number of rounds over all owners that have timed out.</summary>
     public int Rounds { get; set; }
 
     public NodeId? Asked { get; set; }
 
     public long AskedTicks { get; set; }
 
-    /// <summary>True where the last owner has refused.</summary>
+    /// <summary>True if the last owner of this round has rejected the command.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>The owners that have answered "not found".</summary>
+    /// <summary>The owners that have replied "not found".</summary>
     public SortedSet<NodeId> NotFoundBy => field ??= [];
 
     /// <summary>The provisional "not found" reply. It becomes final unless another owner in this round has the workflow.</summary>
     public Refused? Denial { get; set; }
 
-    /// <summary>Set once an owner has answered a resume with "not paused". From then on, the search decides the reply.</summary>
+    /// <summary>
+    /// Set once an owner has replied "not paused" to a command that resumes the cluster. From then on, the search decides the reply.
+    /// </summary>
     public PauseSearch? PauseSearch { get; set; }
 
-    /// <summary>True once the owner that was asked last has answered.</summary>
+    /// <summary>True once the current owner has replied.</summary>
     public bool IsAnswered { get; set; }
 
-    /// <summary>The owners that were asked before that one, and have not answered.</summary>
+    /// <summary>The owners that were asked before the current one, and haven't replied.</summary>
     public SortedSet<NodeId> Overdue => field ??= [];
 
-    /// <summary>True where an owner has a part of the workflow, which therefore exists.</summary>
+    /// <summary>True if an owner has reported that it has a part of the workflow, which proves that the workflow exists.</summary>
     public bool IsReplicating { get; private set; }
 
     public void OnAnswered(NodeId owner, Reply reply)
@@ -56,14 +61,14 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
         if (IsReplicating) Denial = null;
     }
 
-    /// <summary>Stops asking more owners. The rejection becomes final unless an overdue owner has the workflow.</summary>
+    /// <summary>Stops asking further owners. The rejection becomes final unless an overdue owner has the workflow.</summary>
     public void AwaitOverdue(Refused refusal)
     {
         Denial = refusal;
         Next = Owners.Length;
     }
 
-    /// <summary>The owner's reply, with the tasks that it left out since they have not changed.</summary>
+    /// <summary>Returns the owner's reply, after filling in the tasks that the owner omitted because they haven't changed.</summary>
     public Reply Complete(Reply reply)
     {
         if (reply is not Shown { IsChanges: true, View: var view } || Command is not GetCommand { Seen: { } seen }) return reply;

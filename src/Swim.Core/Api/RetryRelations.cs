@@ -6,10 +6,13 @@ using Swim.Core.Runs.Keys;
 
 namespace Swim.Core.Api;
 
-/// <summary>Checks the manual retry of a finished workflow against the other jobs with its key, its parent and its continuations.</summary>
+/// <summary>
+/// Checks whether the manual retry of a finished workflow conflicts with other workflows: the jobs with the same key, the workflow that it
+/// continues, and its own continuations. A bulk retry skips an outdated workflow, whereas a single retry only gets a warning.
+/// </summary>
 internal sealed class RetryRelations(KeyHistory history, WorkflowCells job)
 {
-    /// <summary>The error code for a workflow that a bulk retry leaves out.</summary>
+    /// <summary>The error code for a workflow that a bulk retry skips.</summary>
     public const string Outdated = "OUTDATED";
 
     private const int NamedMax = 8;
@@ -28,7 +31,7 @@ internal sealed class RetryRelations(KeyHistory history, WorkflowCells job)
             $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
     }
 
-    /// <summary>Returns what somebody who retries only this workflow should know.</summary>
+    /// <summary>Returns the warnings for a user who retries only this workflow.</summary>
     public IEnumerable<string> Warnings(RetryCommand command)
     {
         if (job.IsOpen || command.IsBulk) yield break;

@@ -11,10 +11,14 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Api;
 
-/// <summary>What somebody does to the rollback of a top-level workflow by hand.</summary>
+/// <summary>
+/// Carries out the manual operations on a top-level workflow's compensations (undos): starting a rollback, retrying failed undos, waiving
+/// them, and cancelling without a rollback. An effect is what one task did, and each operation is stored as facts (cells) about effects,
+/// from which the planner derives what to run.
+/// </summary>
 internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, WorkflowCells root)
 {
-    // All facts of one request are in one record.
+    // Limits the size of the single log record that holds all facts of one request.
     private const int EffectsMax = 10_000;
 
     private readonly EffectWriter _facts = new(call, writes);
@@ -22,13 +26,15 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
 
     private static Refused NoCompensation => Refuse("NOTHING_TO_UNDO", "No task of this workflow has 'compensate'.");
 
-    /// <summary>The effects whose undo has failed, of the task that is named or else of all.</summary>
+    /// <summary>Returns the effects whose undo has failed, for the named task or, if the name is empty, for all tasks.</summary>
     public List<Effect> FailedUndos(string task) => _book is null ? [] :
     [
         .. _book.Failed.Where(id => _book.IsDue(_book.Find(id.Saga)!)).Select(id => _book.Find(id)!).Where(Named(task)).Take(EffectsMax),
     ];
 
-    /// <summary>Each gets a new undo, with all its attempts and the same key.</summary>
+    /// <summary>
+    /// Drops each effect's failed undo, so that the planner starts a new one with a full set of attempts and the same idempotency key.
+    /// </summary>
     public void Restart(IEnumerable<Effect> effects)
     {
         foreach (var effect in effects) Note(effect, EffectFactKind.UndoDropped);
@@ -38,7 +44,7 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
     {
         if (_book is null) return NoCompensation;
         if (task.Length > 0) return RollBack(_book, new TaskSearch(root, task));
-        // A failure stays a failure where all is rolled back already.
+        // If the workflow has already rolled back completely, nothing is written, so that it stays failed instead of becoming cancelled.
         var isAllBegun = root is { Phase: WorkflowPhase.RollingBack, IsOpen: false } && (root.Method is not null || _book.Sagas.All(_book.IsDue));
         if (root.Cause != StopCause.RolledBack && !isAllBegun) _facts.Begin(root, Saga.Whole, StopCause.RolledBack);
         return Owed(_book.DueEffects);
@@ -62,7 +68,9 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
         return Listed(effects);
     }
 
-    /// <summary>Rollbacks that have begun go on.</summary>
+    /// <summary>
+    /// Cancels the workflow without compensating its effects. The rollbacks of loop elements that have already started continue.
+    /// </summary>
     public Reply KeepEffects(Principal? by)
     {
         if (!root.IsOpen) return Operations.Done;
@@ -97,7 +105,8 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
     private Operated Owed(IEnumerable<Effect> effects) =>
         Listed([.. effects.Where(static effect => effect.Standing == EffectStanding.Owed)]);
 
-    // By its key, or by the path of its task or of one around that. The children of the other side of a partition have the same paths.
+    // Matches an effect by its key, or by the path of its task or an enclosing task. Paths also match the children that the other side of a
+    // partition started.
     private Func<Effect, bool> Named(string task)
     {
         if (task.Length == 0 || task == root.Method?.Task.Id) return static _ => true;

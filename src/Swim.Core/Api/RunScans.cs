@@ -5,22 +5,25 @@ using Swim.Core.Runs;
 
 namespace Swim.Core.Api;
 
-/// <summary>A list or count that is being made of the runs in memory.</summary>
+/// <summary>A list or a count that visits the runs in memory, one at a time.</summary>
 internal interface IRunScan
 {
-    /// <summary>Takes the next run in the order of lists. Returns false once it needs no more.</summary>
+    /// <summary>Processes the next run in list order. Returns false if the scan needs no more runs.</summary>
     bool Take(ListPlace place, DerivedRun run);
 }
 
 /// <summary>
-/// Takes lists and counts through the runs in memory. One that needs more than a step goes on in later turns, one scan at a time.
-/// Nothing is sealed during a scan, so the history files of its beginning have all that it does not see.
+/// Runs scans, such as lists and counts, over the runs in memory without blocking the state loop. A scan that needs more than one step
+/// continues in later turns, and only one such scan runs at a time. Nothing is archived during a scan, so every workflow is either seen in
+/// memory or is in a history file that existed at the start.
 /// </summary>
 internal sealed class RunScans(ReplicaCall call, CellStore store, RunTable runs)
 {
     public static readonly NodeTimer Timer = new(5, 0, 0);
 
     private const int WaitingMax = 64;
+
+    // Visiting a run is much cheaper than planning one, so a step visits this multiple of `StepWorkflows`.
     private const int LooksPerPlan = 128;
 
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
@@ -29,12 +32,14 @@ internal sealed class RunScans(ReplicaCall call, CellStore store, RunTable runs)
     private LongScan? _current;
     private bool _isTimerSet;
 
-    /// <summary>Runs one step, and returns true if that has ended the scan. A node with a full disk has no timers, and runs all of it.</summary>
+    /// <summary>
+    /// Runs one step, and returns true if that completes the scan. A node with a full disk has no timers, so it runs the whole scan.
+    /// </summary>
     public bool TryAtOnce(IRunScan scan, ListPlace after) => TakeStep(scan, after) is null;
 
     /// <summary>
-    /// Calls <paramref name="begin"/> when the turn of a long scan has come, and tells it whether its asker still waits. Returns false if
-    /// too many are waiting.
+    /// Queues a long scan. When its turn comes, <paramref name="begin"/> is called with a flag that tells whether the caller is still
+    /// waiting. Returns false if the queue is full.
     /// </summary>
     public bool TryQueue(Func<bool, LongScan?> begin)
     {
@@ -60,7 +65,7 @@ internal sealed class RunScans(ReplicaCall call, CellStore store, RunTable runs)
         if (_current is not null || _waiting.Count > 0) GoOnSoon();
     }
 
-    // Returns the place after which the scan goes on, or null at its end.
+    // Returns the position after which the scan continues, or null if the scan is complete.
     private ListPlace? TakeStep(IRunScan scan, ListPlace after)
     {
         var left = call.IsDiskFull ? int.MaxValue : call.Settings.StepWorkflows * LooksPerPlan;
@@ -79,10 +84,16 @@ internal sealed class RunScans(ReplicaCall call, CellStore store, RunTable runs)
         _isTimerSet = true;
     }
 
-    /// <summary>A scan over several turns. <paramref name="OnEnded"/> is told whether it is whole: it gives way when memory is short.</summary>
+    /// <summary>
+    /// A scan that spans several turns. <paramref name="OnEnded"/> receives true if the scan is complete. A scan is abandoned at its
+    /// deadline, or if memory is low and archiving is waiting for it.
+    /// </summary>
     internal sealed record LongScan(IRunScan Scan, ListPlace After, Action<bool> OnEnded)
     {
-        /// <summary>A list is of no use after its asker has gone, while a count is kept for the next one.</summary>
+        /// <summary>
+        /// The deadline. A list is useless after its caller has timed out, whereas a count has no deadline, because it is cached for the
+        /// next caller.
+        /// </summary>
         public long UntilTicks { get; init; } = long.MaxValue;
     }
 }

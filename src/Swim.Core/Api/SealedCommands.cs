@@ -4,12 +4,15 @@ using Swim.Core.Replication.Packs;
 
 namespace Swim.Core.Api;
 
-/// <summary>Lets a command about a sealed workflow, or about its key, wait until that is in memory.</summary>
+/// <summary>
+/// Delays a command until the archived data that it needs has been loaded from history files into memory. That data is the command's
+/// workflow, the workflow that it continues, or the records of its job key.
+/// </summary>
 internal sealed class SealedCommands(ReplicaCall call, PackLoads loads, KeyHistory keys)
 {
     private const string Code = "HISTORY_UNREADABLE";
 
-    // One transient read error must not make a late call forget the newer one.
+    // A key's records are read several times, so that one transient error doesn't make a late call overlook a newer one.
     private const int ReadsMax = 4;
 
     private static readonly Refused Busy = new(
@@ -24,19 +27,22 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads, KeyHisto
         "The workflow has ended and cannot be read from this node's history files, and no other node stores it. Its key stays taken "
         + "until it expires. To give it up now, stop the node and run 'swim log drop-unreadable'.");
 
-    // Set only while a command is served although the history of its key is unreadable.
+    // Set only while a command is being served without its key's records, because they are unreadable.
     private BucketCommand? _withoutKeyHistory;
 
     public bool MustWait(BucketCommand command) =>
         LacksWorkflow(command) || (!ReferenceEquals(command, _withoutKeyHistory) && LacksKeyHistory(command));
 
-    /// <summary>Gives a refusal, or null: then <paramref name="serve"/> is called later, and its reply is sent.</summary>
+    /// <summary>
+    /// Starts loading, and returns null. <paramref name="serve"/> is then called later, and its reply is sent. If loading can't start, this
+    /// returns a rejection.
+    /// </summary>
     public Refused? Wait(Origin asker, BucketCommand command, Func<Reply?> serve, int readsLeft = ReadsMax)
     {
         var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
         var places = new[] { PlaceOf(command), ParentPlaceOf(command) }.OfType<ulong>().Concat(keys.PlacesFor(command));
         if (loads.TryLoad(places, bytes, isRead => asker.Answer(call, OnRead(isRead)))) return null;
-        // The asker tries the next owner only after Unavailable.
+        // The forwarding node tries the next owner only if the reason is Unavailable.
         return call.Placement.ActingOwners(command.Bucket).Length > 1 ? Busy with { Reason = RefusalReason.Unavailable } : Busy;
 
         Reply? OnRead(bool isRead) => isRead || readsLeft == 1 || LacksWorkflow(command)
@@ -67,7 +73,8 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads, KeyHisto
         return false;
     }
 
-    // A damaged history file must not block a key. Only a bulk retry fails instead, because it could restore an old value.
+    // A damaged history file must not block a key, so the command is served without the key's records. Only a bulk retry fails instead,
+    // because it could restore an old value.
     private Reply? Resume(BucketCommand command, bool isRead, Func<Reply?> serve)
     {
         var canServe = isRead || (command is not RetryCommand { IsBulk: true } && !LacksWorkflow(command));

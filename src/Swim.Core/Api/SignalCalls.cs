@@ -10,7 +10,11 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Api;
 
-/// <summary>Serves signals and requests. A null reply follows later, once the signal is durable or the method has replied.</summary>
+/// <summary>
+/// Serves signals and requests. A request is a signal whose sender waits for the workflow method's reply. A signal for a workflow method is
+/// stored only by the run's planner, and is acknowledged only after a quorum has confirmed it. A method that returns null sends its reply
+/// later.
+/// </summary>
 internal sealed class SignalCalls(
     ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, FirmChanges firm, ReplicationAcks acks,
     ParkedCalls parked, Redirects redirects)
@@ -33,7 +37,8 @@ internal sealed class SignalCalls(
         var run = FirmChanges.RunOf(cells);
         if ((OwnerRefusals.WhyNotChange(call, cells) ?? WhyNot(cells.Mailbox!, signal) ?? firm.WhyNot(run)) is { } refusal) return refusal;
 
-        // A deposed planner whose clock is behind would stamp this signal earlier than one that its successor has acknowledged.
+        // A deposed planner whose clock is behind could give this signal an earlier timestamp than one that the new planner has
+        // acknowledged. So the term is confirmed first.
         if (run is not null && (!firm.KnowsWhetherEnded(run) || (!isTermConfirmed && firm.MayBeDeposed(run)))) return ConfirmAndServe(run);
         return UnlessTooLate(asker, cells.Mailbox!, signal, () =>
         {
@@ -45,7 +50,8 @@ internal sealed class SignalCalls(
         Reply? ConfirmAndServe(WorkflowCells open) => firm.Confirm(asker, open, () => Serve(asker, signal, isTermConfirmed: true));
     }
 
-    // A duplicate that took the key would strand the signals that this run has acknowledged. Replace asks for exactly that.
+    // Until a run has a committed entry, a duplicate can take its key, which would strand the signals that the run has acknowledged. With
+    // `Replace`, that is intended.
     private static bool MayLoseKey(WorkflowCells run) => run is { Lineage: null, HasFirmEntry: false, IsSuccessor: false }
         && run.Submission!.Terms?.Policy != KeyPolicy.Replace && RunBriefs.ShownKeyOf(run.Submission).Length > 0;
 
@@ -60,11 +66,11 @@ internal sealed class SignalCalls(
         return signal.IsRequest && mailbox.Method is null ? NoMethod : null;
     }
 
-    // The sender may have addressed a key or an earlier run, and can't tell which run has finished, or how.
+    // The sender may have addressed a key or an earlier run, so the message says which run has finished, and how.
     private static Refused Ended(WorkflowCells run) =>
         Signals.MethodEnded with { Message = $"{Signals.MethodEnded.Message} Run {run.Id} is {EnumName.Of(run.Run!.Outcome)}." };
 
-    // A journal holds only firm decisions, so every caller gets the same reply.
+    // A journal holds only committed decisions, so every caller gets the same reply.
     private static RequestReply? ReplyTo(WorkflowCells run, SignalCommand request)
     {
         var journal = run.Method!.Journal;
@@ -79,7 +85,7 @@ internal sealed class SignalCalls(
         if (!isKnown && Signals.TryStore(writes, mailbox, sent) is { } unstored) return unstored;
         var wait = waits.For(asker, cells.Root!) with { Existing = isKnown };
 
-        // The method may finish while the signal is being confirmed, so the response is chosen afterward.
+        // The method may finish while the signal is being confirmed, so the reply is chosen afterward.
         return firm.Await(asker, run, () => UnlessTooLate(asker, mailbox, signal, Respond), (mailbox, sent));
 
         Reply? Respond()
@@ -93,7 +99,7 @@ internal sealed class SignalCalls(
         }
     }
 
-    // A signal that a finished method hasn't received is rejected even if it is stored.
+    // A signal that a finished method didn't receive is rejected, even if it is stored.
     private Reply? UnlessTooLate(Origin asker, WorkflowCells mailbox, SignalCommand signal, Func<Reply?> serve)
     {
         if (mailbox.Method is not { HasFinished: true } method || method.Journal.Inbox.HasReceived(signal.Name, signal.EventId))
@@ -102,7 +108,7 @@ internal sealed class SignalCalls(
         return method.Journal.Successor is null ? Ended(mailbox) : redirects.Redirect(asker, mailbox, signal);
     }
 
-    // Returns null while the method may still reply.
+    // Returns the reason why the request will never get a reply from this run, or null while the method may still reply.
     private Refused? WhyNoReply(WorkflowCells run, SignalCommand request)
     {
         var (method, journal) = (run.Method!, run.Method!.Journal);

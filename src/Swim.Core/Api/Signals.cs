@@ -11,10 +11,14 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Api;
 
-/// <summary>Stores events.</summary>
+/// <summary>
+/// Validates signals and stores them as <c>Event</c> cells of the receiving workflow. It also validates and records the discarding of a
+/// signal. <c>SignalServer</c> decides when a signal may be stored and acknowledged.
+/// </summary>
 internal static class Signals
 {
-    // Each handover copies the whole backlog. The limit is for each name, so that one name can't lock out the others.
+    // Each handover to a successor run copies the whole backlog. The limit applies to each name, so that one name can't lock out the
+    // others.
     private const int BacklogOfSuccessorMax = 10_000;
 
     private static readonly Refused BacklogFull = new(
@@ -33,7 +37,7 @@ internal static class Signals
         return root.From(CellKind.Event, first).FirstOrDefault()?.Key.Subkey.B == first.B;
     }
 
-    /// <summary>Why a new event is not stored; null where it is.</summary>
+    /// <summary>Stores a new signal and returns null, or returns the reason to reject it.</summary>
     public static Refused? TryStore(RunWriter writes, WorkflowCells root, EventValue sent)
     {
         if ((WhyUnheard(root.Definition!, sent.Name) ?? WhyNot(root)) is { } refusal) return refusal;
@@ -55,7 +59,7 @@ internal static class Signals
             RefusalReason.FailedPrecondition, "UNKNOWN_EVENT", $"The run has no signal with this name and ID. See 'swim get {run.Id}'.");
     }
 
-    /// <summary>Adds an entry to the history, which tells who has discarded the signal.</summary>
+    /// <summary>Adds an entry to the history that says who discarded the signal.</summary>
     public static void RecordDiscard(RunWriter writes, WorkflowCells run, DiscardSignalCommand command) => writes.Write(
         new CellKey(run.Id, CellKind.Intervention, new Subkey(StableHash.Of(command.EventId, StableHash.Of(command.Name)))),
         new Intervention(HistoryKind.Event, command.By?.Name ?? "", $"{command.Name}: discard of {command.EventId}", 0).Encode());
@@ -68,7 +72,7 @@ internal static class Signals
 
     private static Refused? WhyNot(WorkflowCells root) => root switch
     {
-        // A merge may open a child again after its parent has ended.
+        // A merge may reopen a child after its parent has finished.
         { IsOpen: false } when !root.Tree().Any(static cells => cells.IsOpen) =>
             new(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED",
                 $"The workflow has ended ({EnumName.Of(root.Run!.Outcome)}): nothing waits."),
@@ -77,7 +81,7 @@ internal static class Signals
         _ => null,
     };
 
-    // A misspelt name would be stored, and nothing would happen.
+    // Otherwise a misspelled name would be accepted, and nothing would happen.
     private static Refused? WhyUnheard(WorkflowDefinition definition, string name)
     {
         var names = definition.EventNames;

@@ -9,7 +9,32 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Api;
 
-/// <summary>Stores workflows that are submitted, within the limits of this node and of their namespace.</summary>
+/// <summary>
+/// Serves <c>SubmitCommand</c> on an owner of the workflow's bucket. It stores a new workflow within the limits of this node and of the
+/// namespace, and recognizes a repeated submission.
+/// </summary>
+/// <remarks>
+/// <c>CommandServer</c> passes a submission to <c>SubmissionServer.Serve</c>, which takes these steps:
+/// <list type="number">
+/// <item>If the job key is reusable, <c>JobKeyServer.Resolve</c> completes the submission, and <c>JobKeyServer.TryHandle</c> may reject it,
+/// or skip it in favor of an open workflow.</item>
+/// <item><c>SubmissionServer.Validate</c> checks ownership, the idempotency key, the language level, the parent of a continuation, the
+/// backlog and memory.</item>
+/// <item>If the workflow has already been deleted, its tombstone proves that it was stored, and the reply is sent immediately.</item>
+/// <item>If the namespace has limits, <c>SubmissionServer.RequestAdmission</c> asks the node that enforces them.
+/// <c>SubmissionServer.ServeAdmitted</c> then starts again at step 1, because the state may have changed.</item>
+/// <item><c>RunWriter.WriteDefinition</c> stores the workflow, <c>JobKeyServer.OnStored</c> applies the key's rule, and
+/// <c>DuePlans.PlanNow</c> plans the workflow in the same turn.</item>
+/// <item><c>DurabilityWaitTable.Add</c> sends the reply once enough owners have the workflow.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>A repeated submission has the same ID, and writes nothing if the workflow is already complete here.</item>
+/// <item>An idempotency key that belongs to a workflow with another ID is rejected.</item>
+/// <item>The reply states the durability level that was reached. That is below the requested level only after a timeout, or if the missing
+/// owners are down.</item>
+/// </list>
+/// </remarks>
 internal sealed class Submissions(
     ReplicaCall call, CellStore store, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, CommandRelay relay)
 {
@@ -26,6 +51,7 @@ internal sealed class Submissions(
 
     public required KeyCalls Keys { get; init; }
 
+    /// <summary>Returns the reply, or null if the reply is sent later.</summary>
     public Reply? Serve(Origin asker, SubmitCommand received, bool isAdmitted = false)
     {
         var isReusable = received.Terms?.IsReusable == true;
@@ -52,7 +78,7 @@ internal sealed class Submissions(
         return waits.Add(waits.For(asker, store.Find(submit.Id)!, submit.Ack) with { Existing = isKnown && isPlain });
     }
 
-    // Don't reword this message: OldTexts depends on it.
+    // Don't reword this message, because `OldTexts` parses it for older nodes.
     private static Refused KeyTaken(WorkflowId holder) => new(
         RefusalReason.AlreadyExists, "KEY_TAKEN",
         $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.")

@@ -6,16 +6,19 @@ using Swim.Core.Replication.Push;
 
 namespace Swim.Core.Api;
 
-/// <summary>A command that waits until its writes reach <paramref name="Level"/>, or until its deadline.</summary>
+/// <summary>
+/// A command whose reply waits until its writes reach the durability <paramref name="Level"/>, or until its deadline. <c>Existing</c> is
+/// true if the command found a workflow or signal that was already stored.
+/// </summary>
 internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writes, AckLevel Level, bool Existing, long Deadline)
 {
-    /// <summary>The reply for a command other than a submission.</summary>
+    /// <summary>The reply for a command other than a submission. <c>ReplyAt</c> adds the durability level that was reached.</summary>
     public Reply? Done { get; init; }
 
-    /// <summary>True where the write is the workflow's tombstone.</summary>
+    /// <summary>True if the awaited write is a tombstone.</summary>
     public bool IsDeletion { get; init; }
 
-    /// <summary>How many workflows this node had quarantined when the wait began.</summary>
+    /// <summary>The number of workflows that this node had quarantined when the wait began.</summary>
     public long SetAsideBefore { get; set; }
 
     public Reply AnswerAt(AckLevel level) => Done switch
@@ -28,8 +31,9 @@ internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writ
 }
 
 /// <summary>
-/// Answers each submission once: at the requested durability level, or on timeout with the level that it reached. Waits are indexed by
-/// workflow, because a burst has tens of thousands and each acknowledgment affects only a few.
+/// Delays the replies to submissions and other changes until their writes have reached enough owners. Each command gets one reply: at the
+/// requested durability level, or with the level reached so far if it times out or only owners that are down are missing. Waits are indexed
+/// by workflow, because a burst has tens of thousands and each acknowledgment affects only a few.
 /// </summary>
 internal sealed class SubmitWaits(ReplicaCall call, CellStore store, ReplicationAcks acks)
 {
@@ -44,7 +48,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         asker, cells.Id, [.. cells.LastWrites], (level ?? cells.Submission!.Ack).OrDefault(), false,
         call.Now.After(call.Settings.AckTimeout));
 
-    /// <summary>A wait until the tombstone with that ID is on two disks.</summary>
+    /// <summary>Creates a wait that lasts until the tombstone with this ID is on two disks.</summary>
     public SubmitWait ForTombstone(Origin asker, WorkflowId id)
     {
         var bucket = store.Find(Buckets.BucketOf(id.Place))!;
@@ -61,7 +65,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         return null;
     }
 
-    /// <summary>Answers the workflow's waits that are satisfied or have timed out.</summary>
+    /// <summary>Replies to the workflow's waits that are satisfied or have timed out.</summary>
     public void Review(WorkflowId workflow)
     {
         if (_waits.Of(workflow) is not { } waits) return;
@@ -76,7 +80,9 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         foreach (var workflow in _waits.All()) Review(workflow);
     }
 
-    /// <summary>Answers all waits in a bucket. A bucket is dropped only after every home owner has a copy.</summary>
+    /// <summary>
+    /// Replies to all waits in a bucket that this node drops. A bucket is dropped only after every home owner has a copy.
+    /// </summary>
     public void OnDrop(int bucket)
     {
         foreach (var workflow in _waits.InBucket(bucket))
@@ -100,6 +106,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
 
     private void Reply(SubmitWait wait, Reply reply) => wait.Origin.Answer(call, MayBeQuarantined(wait) ? OwnerRefusals.NotOwner : reply);
 
-    // Owners also become equal when this one quarantines the workflow, and then none of them has the write.
+    // Replicas also become equal when this node quarantines the workflow, and then no owner has the write. That must not count as
+    // replication.
     private bool MayBeQuarantined(SubmitWait wait) => store.SetAsideCount != wait.SetAsideBefore && store.HasQuarantined(wait.Id);
 }

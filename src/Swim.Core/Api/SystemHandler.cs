@@ -10,8 +10,9 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Takes in the commands that write the system bucket, on one of its home owners or, where those are down, on a stand-in: the removal of
-/// a member, another language level, and the like. Answers once the write is on two disks, or after a while with what was reached.
+/// Serves the commands that change cluster-wide state, such as removing a member, raising the language level or pausing a pool. That state
+/// is stored in the system bucket, which is written by its home owners, or by a stand-in if they are down. A reply is sent once the write
+/// is on two disks, or after a timeout with the durability level reached so far.
 /// </summary>
 internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, CopiedPeers copied)
 {
@@ -29,7 +30,7 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
 
     private Refused? NotOwner => call.Placement.Acts(Buckets.System) ? null : OwnerRefusals.NotOwner;
 
-    /// <summary>Removes a member that is Dead or Left; refuses any other.</summary>
+    /// <summary>Removes a member that is dead or has left, and rejects the removal of any other member.</summary>
     public Reply? Serve(Origin asker, RemoveMemberCommand command)
     {
         if ((NotOwner ?? WhyNot(command)) is { } refusal) return refusal;
@@ -41,7 +42,7 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return Await(asker, level => new MemberRemoved(member.Id, member.Epoch, isKnown, level, live, all));
     }
 
-    /// <summary>Raises the cluster's language level, where every member understands that one.</summary>
+    /// <summary>Raises the cluster's language level, provided that every member supports the new level.</summary>
     public Reply? Serve(Origin asker, RaiseLevelCommand command)
     {
         if ((NotOwner ?? NeededLevel.WhyNot(call, command.Level)) is { } refusal) return refusal;
@@ -49,7 +50,7 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return Await(asker, level => new LevelAccepted(command.Level, level));
     }
 
-    /// <summary>Shows the limits of namespaces, or sets those of one.</summary>
+    /// <summary>Lists the limits of all namespaces, or sets the limits of one.</summary>
     public Reply? Serve(Origin asker, NamespacesCommand command)
     {
         var known = store.System.Limits;
@@ -76,7 +77,7 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return Await(asker, level => new PoolPausesShown(active, level));
     }
 
-    /// <summary>Revokes a token, whether or not one has that ID: tokens are not stored.</summary>
+    /// <summary>Revokes a token ID. Tokens aren't stored, so there is no check that such a token exists.</summary>
     public Reply? Serve(Origin asker, RevokeTokenCommand command)
     {
         var revoked = store.System.Revocations;
@@ -86,7 +87,10 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return Await(asker, static level => new TokenRevoked(level));
     }
 
-    /// <summary>Writes the votes that have changed, and counts all. Advice need not wait for a second disk.</summary>
+    /// <summary>
+    /// Stores the votes that have changed, and returns the count of all votes. The result is only advice, so the reply doesn't wait for a
+    /// second disk.
+    /// </summary>
     public Reply Serve(ElectCommand command)
     {
         if (NotOwner is { } refusal) return refusal;
@@ -99,7 +103,9 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return new VotesCounted(Election.Count(store, call.Placement));
     }
 
-    /// <summary>Ends the pause of a restored cluster. A paused member needn't be an owner for this: see <see cref="PauseSearch"/>.</summary>
+    /// <summary>
+    /// Ends the pause of a restored cluster. A paused member accepts this command even if it isn't an owner: see <see cref="PauseSearch"/>.
+    /// </summary>
     public Reply? Resume(Origin asker)
     {
         // A repeated request would find the pause already ended, and contradict the reply that is waiting for acknowledgments.
@@ -111,7 +117,7 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return Await(asker, level => new ClusterResumed(wasPaused, level));
     }
 
-    /// <summary>Time has passed, or somebody has acknowledged something: answers whoever waited for that.</summary>
+    /// <summary>Replies to the commands whose writes are now durable enough, or that have timed out.</summary>
     public void Review()
     {
         if (_waits.Count == 0) return;

@@ -2,9 +2,15 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Api;
 
-/// <summary>Tells whether two views of a workflow show the same.</summary>
+/// <summary>
+/// Computes a hash of a workflow's view. A watching client sends back the fingerprint of its last view, so that the node can wait until the
+/// view differs.
+/// </summary>
 public static class ViewFingerprint
 {
-    /// <summary>Names all that a view shows but past attempts, which nodes of earlier versions do not see: equal on nodes that show the same; never zero.</summary>
+    /// <summary>
+    /// Returns a hash of everything in the view except past attempts, which nodes of earlier versions don't see. It is equal on nodes that
+    /// show the same view, and is never zero.
+    /// </summary>
     public static ulong Fingerprint(this WorkflowView view) => new ViewHasher().Of(view);
 }

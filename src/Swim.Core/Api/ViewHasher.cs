@@ -9,18 +9,18 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Gives the <see cref="ViewFingerprint.Fingerprint"/> of one view of a workflow after the other. What a task shows is written once: views
-/// of a followed workflow have the same <see cref="TaskView"/> in common where nothing changed.
+/// Computes the <see cref="ViewFingerprint.Fingerprint"/> of successive views of one workflow. Those views share the same
+/// <see cref="TaskView"/> instance for each unchanged task, so the hasher caches each task's encoding instead of encoding it again.
 /// </summary>
 public sealed class ViewHasher
 {
-    // What is larger, with its output, is written again: it would be held for each follower.
+    // Larger encodings, which include the task's output, aren't cached, because every watched workflow would retain them.
     private const int KeptBytesMax = 1_024;
     private readonly ArrayBufferWriter<byte> _buffer = new(512);
     private TaskView?[] _tasks = [];
     private byte[][] _written = [];
 
-    /// <summary>The fingerprint of the view.</summary>
+    /// <summary>Returns the view's fingerprint.</summary>
     public ulong Of(WorkflowView view)
     {
         if (_tasks.Length != view.Tasks.Count) (_tasks, _written) = (new TaskView?[view.Tasks.Count], new byte[view.Tasks.Count][]);

@@ -3,24 +3,24 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Who waits for which workflow. An acknowledgement concerns a bucket, and finding its waiters costs nothing for the workflows in it
-/// that nobody waits for.
+/// A multimap from workflows to the commands that wait for them, with a second index by bucket. A replication acknowledgment refers to a
+/// whole bucket, and the index finds that bucket's waiting commands without visiting its other workflows.
 /// </summary>
 internal sealed class WaitsByWorkflow<T>
 {
     private readonly Dictionary<WorkflowId, List<T>> _waits = [];
     private readonly Dictionary<int, HashSet<WorkflowId>> _byBucket = [];
 
-    /// <summary>How many workflows are waited for.</summary>
+    /// <summary>The number of workflows that have waits.</summary>
     public int Count => _waits.Count;
 
-    /// <summary>Null where nobody waits.</summary>
+    /// <summary>Returns the workflow's waits, or null if there are none.</summary>
     public List<T>? Of(WorkflowId workflow) => _waits.GetValueOrDefault(workflow);
 
-    /// <summary>The workflows that are waited for, ascending; a copy.</summary>
+    /// <summary>Returns a sorted copy of the IDs of all workflows that have waits.</summary>
     public List<WorkflowId> All() => Ascending(_waits.Keys);
 
-    /// <summary>Those of one bucket.</summary>
+    /// <summary>Returns a sorted copy of the IDs of a bucket's workflows that have waits.</summary>
     public List<WorkflowId> InBucket(int bucket) => _byBucket.TryGetValue(bucket, out var workflows) ? Ascending(workflows) : [];
 
     public void Add(WorkflowId workflow, T wait)
@@ -37,7 +37,7 @@ internal sealed class WaitsByWorkflow<T>
         workflows.Add(workflow);
     }
 
-    /// <summary>Nobody waits for it any more.</summary>
+    /// <summary>Removes all waits of the workflow.</summary>
     public void Remove(WorkflowId workflow)
     {
         if (_waits.Remove(workflow)) _byBucket[Buckets.BucketOf(workflow.Place)].Remove(workflow);

@@ -9,7 +9,11 @@ using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Api;
 
-/// <summary>Serves the commands that change a workflow which is there. A null reply follows once the change is durable.</summary>
+/// <summary>
+/// Serves the commands that change an existing workflow: cancelling it, discarding a signal, and manual operations such as a retry. For a
+/// workflow method, the change must be confirmed by a quorum, and may be redirected to a successor run. A method that returns null sends
+/// its reply later.
+/// </summary>
 internal sealed class WorkflowChanges(
     ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans, Duties duties, FirmChanges firm,
     KeyHistory keys, Redirects redirects)
@@ -35,14 +39,14 @@ internal sealed class WorkflowChanges(
         });
     }
 
-    // This runs again after each confirmation, until the firm journal shows what has become of the signal.
+    // This runs again after each confirmation, until the committed journal shows what has happened to the signal.
     public Reply? Discard(Origin asker, DiscardSignalCommand command, bool isAppended = false)
     {
         if (finder.Find(command) is not { } run) return finder.WhyUnknown(command);
         if (run.Method is not { Journal.Inbox: var inbox }) return JournalViews.NoMethod;
         if (inbox.Discarded.Contains((command.Name, command.EventId))) return Operations.Done;
 
-        // A journal that lacks a firm entry shows no later one either, so appending again could go on forever.
+        // A journal that is missing a committed entry shows no later entry either, so appending again could repeat forever.
         if (isAppended) return OwnerRefusals.NotYet;
         var refusal = OwnerRefusals.WhyNotChange(call, run) ?? NeededLevel.WhyNot(call, command.ClusterLevel)
             ?? firm.WhyNot(run.IsOpen ? run : null);
@@ -62,7 +66,8 @@ internal sealed class WorkflowChanges(
         if (command is DeleteCommand && finder.FindTombstone(command.Id) is not null) return AwaitDeletion(asker, command);
         if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
 
-        // These commands are meant for a whole chain. Force still applies to an old run whose steps don't stop, or that has forked.
+        // These commands are meant for a whole chain of runs, so they go to its newest run. A forced cancellation still applies to an old
+        // run whose steps don't stop, or that has forked.
         var isForChain = command is PauseCommand or KeepEffectsCommand
             || (command is ForceCancelCommand && cells is { IsOpen: false, IsHaltedByFork: false });
         return isForChain ? redirects.RedirectOrServe(asker, cells, () => Operate(asker, command, cells)) : Operate(asker, command, cells);
@@ -70,17 +75,18 @@ internal sealed class WorkflowChanges(
 
     private Reply? Operate(Origin asker, OperateCommand command, WorkflowCells cells)
     {
-        // Another owner may not have seen yet that the task has started, or that the job was replaced.
+        // An owner other than the planner may not know yet that the task has started, or that the job was replaced.
         var needsPlanner = command is RescheduleCommand || (command is RetryCommand { IsBulk: true } && cells.HasReusableKey);
         if (needsPlanner && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
         var run = command switch
         {
-            // A run that has lost its key gets no term, so nothing of it could ever be confirmed.
+            // A run that has lost its key gets no term, so none of its changes could ever be confirmed.
             _ when cells.MethodRoot is { HasLostKey: true } => null,
             RollbackCommand or KeepEffectsCommand or RetryCommand { IsDryRun: false } => cells.MethodRoot,
             ForceCancelCommand when cells.Method is not null => cells,
 
-            // This frees the key of a chain, whose newest run may have been retried on the other side of a partition.
+            // Deleting a chain's first run frees its key. That needs a quorum, because the newest run may have been retried on the other
+            // side of a partition.
             DeleteCommand when cells is { IsSuccessor: false, NextRun: not null } => cells,
             _ => null,
         };

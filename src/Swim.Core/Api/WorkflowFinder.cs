@@ -7,10 +7,13 @@ using Swim.Core.Runs.Keys;
 
 namespace Swim.Core.Api;
 
-/// <summary>Finds the workflow that a command is about, or says why it is not here.</summary>
+/// <summary>
+/// Finds the workflow that a command refers to on this node, or builds the rejection that says why it can't be found. The rejections
+/// distinguish a workflow that doesn't exist from one that was deleted, is still being replicated, or is on other owners.
+/// </summary>
 internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
 {
-    /// <summary>The code of the refusal for a workflow that was deleted.</summary>
+    /// <summary>The error code for a workflow that was deleted.</summary>
     public const string Collected = "COLLECTED";
 
     public static readonly Refused Incomplete =
@@ -21,15 +24,17 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
 
     public Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id);
 
-    /// <summary>Says which workflow has a key. <see cref="Absence"/> decides when the asking node believes that none has.</summary>
+    /// <summary>
+    /// Returns the workflow that has a key. If there is none, <see cref="Absence"/> on the forwarding node decides whether that is final.
+    /// </summary>
     public Reply FindByKey(FindCommand find)
     {
         if (!call.Placement.Acts(find.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
-        // The newest open workflow counts, and before that one which is not being cancelled.
+        // The newest open workflow is returned, with preference for one that isn't being cancelled.
         var open = KeyedJobs.OpenOf(store.Find(find.Bucket), find.Namespace, find.Place);
         var hasReusable = open.Exists(static job => job.HasReusableKey);
 
-        // A successor doesn't count until it is released, so that it gets no signal ahead of the handover.
+        // A successor run doesn't count until it is released, so that it gets no signal before the handover is complete.
         if (open.Exists(static job => !job.AwaitsParent)) open.RemoveAll(static job => job is { IsSuccessor: true, AwaitsParent: true });
         if (hasReusable)
             return new Found((open.FindLast(static job => job.Phase == WorkflowPhase.Active) ?? open[^1]).Id);
@@ -39,17 +44,18 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
         return FindTombstone(newest) is { } tombstone ? Deleted(newest, tombstone) : new Found(newest);
     }
 
-    /// <summary>Serves a read that needs nothing but the workflow's cells.</summary>
+    /// <summary>Serves a read that needs only the workflow's cells.</summary>
     public Reply Show<T>(T command, Func<WorkflowCells, T, Reply> show)
         where T : WorkflowCommand => Find(command) is { } cells ? show(cells, command) : WhyUnknown(command);
 
-    // An owner that is one no longer has given away what it knew. Of a workflow on its way here nobody may be told that it does not exist.
+    // Returns the rejection for a workflow that `Find` didn't return. A former owner has handed over its data, and a workflow may still be
+    // arriving, so neither case may be reported as "not found".
     public Refused WhyUnknown(WorkflowCommand command)
     {
         var (id, acts) = (command.Id, call.Placement.Acts(command.Bucket));
         if (!acts && !call.IsDiskFull) return OwnerRefusals.NotOwner;
         if (FindTombstone(id) is { } tombstone) return Deleted(id, tombstone);
-        // While its disk is full it is asked about buckets of others too.
+        // While its disk is full, this node is also asked about buckets that it doesn't act for.
         if (!acts) return DiskFull.CannotSay;
         if (store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
         return store.Find(id) is { IsComplete: false, Submission: { } submission } && submission.Namespace == command.Namespace

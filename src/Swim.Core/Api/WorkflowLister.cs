@@ -13,15 +13,18 @@ using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Api;
 
-/// <summary>Lists what this replica has in memory: goes through its workflows from the newest on until the page is full.</summary>
+/// <summary>
+/// Builds this owner's part of a list from the workflows in memory, by scanning them from newest to oldest until the page is full.
+/// <c>HistoryLister</c> adds the archived workflows.
+/// </summary>
 internal sealed class WorkflowLister(
     ReplicaCall call, CellStore store, ReplicationAcks acks, Offers offers, JournalAgreement agreement)
 {
-    /// <summary>Begins the page of the buckets that are <paramref name="served"/> here.</summary>
+    /// <summary>Starts a page for the buckets that are <paramref name="served"/> here.</summary>
     public Page Begin(ListCommand list, BucketSet served, BucketSet missing) =>
         new(this, list, served, missing, new ConcernFinder(call, offers, agreement));
 
-    /// <summary>Makes the whole page if the list names the beginning of an ID, and returns null otherwise.</summary>
+    /// <summary>Builds the whole page if the list's ID prefix identifies a bucket, and returns null otherwise.</summary>
     public Listed? ListById(ListCommand list, BucketSet served, BucketSet missing)
     {
         if (ListFilter.PlacesOf(list.IdPrefix) is not var (first, last)) return null;
@@ -34,7 +37,9 @@ internal sealed class WorkflowLister(
         return page.Result;
     }
 
-    /// <summary>The errors of a workflow's tasks and of their children. A task without one has two empty texts.</summary>
+    /// <summary>
+    /// Returns the errors of a workflow's tasks, including those in its children. A task without an error yields two empty strings.
+    /// </summary>
     public static IEnumerable<(string Code, string Message)> ErrorsOf(WorkflowCells cells)
     {
         foreach (var cell in cells.OfKind(CellKind.Status))
@@ -48,7 +53,7 @@ internal sealed class WorkflowLister(
         foreach (var error in cells.StepChildren().SelectMany(ErrorsOf)) yield return error;
     }
 
-    // The beginning of an ID names a bucket. That has the loaded workflows too, which the table lacks.
+    // An ID prefix identifies a bucket. The bucket also has the archived workflows that are temporarily loaded, which `RunTable` omits.
     private IEnumerable<(ListPlace Place, DerivedRun Run)> CandidatesOf(ListCommand list, ulong first, ulong last) =>
         from cells in store.Find(Buckets.BucketOf(first))?.Workflows ?? []
         where cells.Id.Place >= first && cells.Id.Place <= last && cells.Submission is not null
@@ -57,7 +62,7 @@ internal sealed class WorkflowLister(
         orderby place
         select (place, DerivedRun.Of(cells));
 
-    // Returns null for a run that the list does not ask for.
+    // Returns null for a run that doesn't match the list's filters.
     private WorkflowSummary? RowOf(ListCommand list, ListPlace place, DerivedRun run, ConcernFinder finder)
     {
         if (run.Summary is not { } summary || !Matches(list, place, run.Cells, summary)) return null;
@@ -101,14 +106,14 @@ internal sealed class WorkflowLister(
         };
     }
 
-    // While an end is not shown yet, the last attempt still seems to run.
+    // While a new outcome isn't shown yet, the last attempt still appears to be running.
     private DueActivity ActivityOf(WorkflowCells cells, RunSummary run)
     {
         if (!run.Outcome.IsTerminal()) return TreeActivity.Of(cells, call.Now.WallMs).Due;
         return StateOf(cells, run).IsTerminal() ? default : DueActivity.Running;
     }
 
-    // A new end is shown as Get shows it: once as durable as the submission's ack, or after AckTimeout.
+    // A new outcome is shown under the same rule as in a get: once it is as durable as the submission requested, or after `AckTimeout`.
     private WorkflowState StateOf(WorkflowCells cells, RunSummary run)
     {
         if (!run.Outcome.IsTerminal() || call.Now.WallMs - run.FinishedMs >= call.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
@@ -116,7 +121,7 @@ internal sealed class WorkflowLister(
         return acks.LevelOf(cells) >= cells.Submission!.Ack.OrDefault() ? run.Outcome : run.Open;
     }
 
-    /// <summary>A page that is being filled.</summary>
+    /// <summary>A page that a scan is filling.</summary>
     internal sealed class Page(WorkflowLister lister, ListCommand list, BucketSet served, BucketSet missing, ConcernFinder finder) : IRunScan
     {
         private readonly List<WorkflowSummary> _rows = [];

@@ -6,36 +6,49 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// An ephemeral member that is cut off from its peers and from the discovery table looks dead, and is removed with its data. So it must
-/// flag its registration, which prevents the removal, before it acknowledges a job of which it may have the only copy.
+/// Decides when an ephemeral member (a node without a persistent disk) must delay acknowledging a job. If such a member is cut off from its
+/// peers and from the discovery table, it looks dead, and is removed with its data. So before it acknowledges a job of which it may have
+/// the only copy, it must set a flag on its registration in that table, which prevents the removal. The real node and the simulator share
+/// this logic.
 /// </summary>
 internal sealed class AcknowledgmentVeto(TimeSpan silence)
 {
+    // When the flag was last needed, or null if it isn't needed now.
     private TimeSpan? _neededAt;
     private TimeSpan? _renewedAt;
 
-    /// <summary>Whether a flag may come too late. After a silence or a restart, only the peers know if this is still a member.</summary>
+    /// <summary>
+    /// True if the member may already have been removed, so that a flag would come too late. After a long gap between renewals or a
+    /// restart, only its peers know whether it is still a member.
+    /// </summary>
     public bool MayBeRemoved { get; set; }
 
-    /// <summary>How long a flag outlasts its cause. It must exceed the 30 seconds after which missing copies are reported.</summary>
+    /// <summary>
+    /// How long a flag stays after it was last needed. It must exceed the 30 seconds after which missing copies are reported.
+    /// </summary>
     public TimeSpan? HoldTime { get; init; }
 
+    /// <summary>Returns true if a job has fewer copies than its client expects, or if this node can't reach most members.</summary>
     public static bool NeedsFlag(Command command, Submitted reply, MembersSnapshot members, NodeId self) =>
         (reply.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local })
         || !ReachesMost(members, self);
 
-    /// <summary>True for the answer to a forwarded job that has too few copies. A flag on the forwarder wouldn't protect it.</summary>
+    /// <summary>
+    /// Returns true for the reply to a forwarded job that has too few copies. A flag on the forwarding node wouldn't protect that job.
+    /// </summary>
     public static bool NeedsFlag(PeerMessage message, ReplicaView replica) =>
         message is ForwardAnswer { Reply: Submitted { Acked: < AckLevel.K, Id: var id } }
         && replica.Find(id)?.Submission?.Ack is not (AckLevel.Hinted or AckLevel.Local);
 
-    // This node's own vote breaks a tie among the others.
+    // Returns true if at least half of the other members are up. This node's own vote breaks the tie.
     public static bool ReachesMost(MembersSnapshot members, NodeId self) =>
         members.Members.Values.Sum(member => member.Id == self || member.State == MemberState.Left ? 0 : member.IsLive ? 1 : -1) >= 0;
 
     public void RequestFlag(TimeSpan now) => _neededAt = now;
 
-    /// <summary>Returns whether this renewal must write the flag, which stays until all work has been replicated for a while.</summary>
+    /// <summary>
+    /// Returns true if this renewal of the registration must write the flag. The flag stays until all work has been replicated for a while.
+    /// </summary>
     public bool BeginRenewal(TimeSpan now, bool hasCopies)
     {
         _renewedAt ??= now;
@@ -44,7 +57,7 @@ internal sealed class AcknowledgmentVeto(TimeSpan silence)
         return _neededAt is not null;
     }
 
-    /// <summary>Returns whether a flag that this renewal wrote permits acknowledgments.</summary>
+    /// <summary>Records a successful renewal. Returns true if a flag that it wrote permits acknowledgments.</summary>
     public bool OnRenewed(TimeSpan now, bool reachesMost)
     {
         MayBeRemoved = !reachesMost && (MayBeRemoved || now - _renewedAt >= silence);

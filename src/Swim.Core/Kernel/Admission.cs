@@ -2,27 +2,35 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>Rejects a submission that would wait too long, judging by the number that wait and the recent rate of answers.</summary>
+/// <summary>
+/// Protects a node from overload by rejecting a submission that would wait too long. It estimates the wait from the number of submissions
+/// in progress and the rate of replies in the last two seconds. The real node and the simulator both call it before they pass a submission
+/// to the core.
+/// </summary>
 internal sealed class Admission(long bytesMax = Admission.BytesMax)
 {
-    /// <summary>The number of submissions that may wait however slow the answers are.</summary>
+    /// <summary>The number of submissions that may wait, however slow the replies are.</summary>
     public const int Always = 64;
 
-    /// <summary>The number that may wait while none has waited long, since an idle node has no useful rate.</summary>
+    /// <summary>
+    /// The number of submissions that may wait as long as none has waited long. An idle node has no useful rate to estimate from.
+    /// </summary>
     public const int Burst = 5_000;
     public const long BytesMax = 256L << 20;
     private const int Slots = 8;
     private const long SlotTicks = 250 * Now.TicksPerMs;
 
-    /// <summary>Half of the time that an owner has to answer.</summary>
+    /// <summary>The longest acceptable wait, which is half of the time that an owner has to reply.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(2_500);
 
     private readonly LinkedList<(long SinceTicks, long Bytes)> _waiting = new();
+
+    // A ring buffer with the number of replies in each recent time slot.
     private readonly int[] _answers = new int[Slots];
     private long _slot;
     private long _bytes;
 
-    /// <summary>Returns the place to pass to <see cref="Leave"/>, or null if the submission is rejected.</summary>
+    /// <summary>Returns a ticket to pass to <see cref="Leave"/>, or null if the submission is rejected.</summary>
     public LinkedListNode<(long SinceTicks, long Bytes)>? Enter(Now now, long bytes, out TimeSpan retryAfter)
     {
         AdvanceTo(now.Ticks / SlotTicks);

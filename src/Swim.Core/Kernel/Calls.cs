@@ -77,7 +77,10 @@ internal enum ReplyType : byte
     PoolPauses = 28,
 }
 
-/// <summary>Maps each command and reply to its tag and encoding, and each command to the component that serves it.</summary>
+/// <summary>
+/// The registry of all commands and replies. It maps each of them to its type tag and encoding, and each command to the component that
+/// serves it on an owner. Every new API call needs an entry for its command and for its reply.
+/// </summary>
 internal static class Calls
 {
     private static readonly List<(Type Class, Serving<BucketCommand> Serve)> Servers = [];

@@ -10,7 +10,10 @@ using Swim.Core.Sealing.Search;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>Creates the components that forward and serve commands, and routes inputs to them.</summary>
+/// <summary>
+/// Creates and wires the components that forward and serve API commands, and routes the state core's inputs to them. <c>ReplicaInputs</c>
+/// calls it for each command, message and timer tick, and <c>CommandTable</c> uses its properties to dispatch a command to its handler.
+/// </summary>
 internal sealed class CommandParts
 {
     private readonly ReplicaCall _call;
@@ -100,7 +103,7 @@ internal sealed class CommandParts
 
     public BackupServer Backups { get; }
 
-    /// <summary>A command from this node's own API.</summary>
+    /// <summary>Handles a command from this node's own API.</summary>
     public void OnCommand(long commandId, Command command)
     {
         if (command is PageCommand page) _lists.OnCommand(commandId, page);
@@ -139,10 +142,10 @@ internal sealed class CommandParts
         }
     }
 
-    /// <summary>True while a command waits for the workflow.</summary>
+    /// <summary>Returns true while a command is waiting for the workflow.</summary>
     public bool Awaits(WorkflowId workflow) => Gets.Has(workflow) || _submitWaits.Has(workflow) || _parked.Has(workflow);
 
-    /// <summary>Answers the commands that were waiting for these workflows to change or replicate.</summary>
+    /// <summary>Replies to the commands that were waiting for these workflows to change or replicate.</summary>
     public void Review(IEnumerable<WorkflowId> changed)
     {
         foreach (var workflow in changed)
@@ -173,7 +176,7 @@ internal sealed class CommandParts
         _submitWaits.OnDrop(bucket);
     }
 
-    /// <summary>Runs periodic work. While the disk is full, no write is acknowledged.</summary>
+    /// <summary>Runs the periodic work of all components. While the disk is full, no write is acknowledged.</summary>
     public void Tend()
     {
         if (!_call.IsDiskFull) _submitWaits.Tend();

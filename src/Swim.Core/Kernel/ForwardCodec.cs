@@ -5,10 +5,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>The bytes of a command that is passed on, and of its answer. What is in them, <see cref="Calls"/> says.</summary>
+/// <summary>
+/// Encodes a forwarded command and its reply for messages between nodes. This class handles the request number and the envelopes, and
+/// <see cref="Calls"/> has the encoding of each command and reply.
+/// </summary>
 internal static class ForwardCodec
 {
-    /// <summary>The envelope that says who gave a command.</summary>
+    /// <summary>
+    /// The envelope that identifies the user who sent a command. Like every command, it starts with a namespace and an ID, which are empty.
+    /// </summary>
     public static WireForm<Command> WithPrincipal => new WireForm<Command>(
         5,
         static (ref to, command, level) =>

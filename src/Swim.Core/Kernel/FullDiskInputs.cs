@@ -8,8 +8,9 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Takes the inputs while the disk is full. The core writes nothing, so it plans nothing and takes nothing in, and it tells the others to
-/// act for it. Reads go on: they are passed to others, or answered from what the log has. So nothing that it sends has to wait for the log.
+/// Handles the state core's inputs in place of <c>ReplicaInputs</c> while the disk is full. The core writes nothing, so it neither plans
+/// nor merges, and it tells its peers to stand in for it. Reads continue: they are forwarded to other owners, or answered from state that
+/// is already in the log. No output therefore has to wait for the log.
 /// </summary>
 internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
 {
@@ -17,6 +18,8 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
 
     private readonly ReplicaCall _call = parts.Call;
     private readonly Replicator _replicator = parts.Replicator;
+
+    // The timers that fired while the disk was full. They are handled once it has space again.
     private readonly List<NodeTimer> _late = [];
     private Placement? _placementBefore;
     private long _sayAt;
@@ -41,7 +44,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
 
     public void OnPlacement(Placement placement) => _call.See(_replicator.Adjust(placement));
 
-    // What is no read is said again, or found by repair.
+    // Messages that aren't needed for reads are dropped. Their senders repeat them, or repair recovers their content.
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
         if (!usual.ListensTo(from)) return;
@@ -87,7 +90,8 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
         _replicator.Loads.Tend();
     }
 
-    // Others acted for this node and told it what it did not take in: it compares its state with theirs before it plans anything.
+    // Other nodes have stood in for this one, and it has dropped their writes. So it repairs with all of its peers before it plans
+    // anything.
     private void CatchUp(Now now, Placement placement, Outbox outbox)
     {
         usual.Begin(now, outbox);

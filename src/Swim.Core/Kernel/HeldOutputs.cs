@@ -3,23 +3,26 @@ using Swim.Core.Contract;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Holds outputs until the log position that they depend on is durable, and releases them in order. The outputs of a turn that wrote
-/// nothing are held too, because they may reveal an earlier write that isn't durable yet.
+/// Holds outputs, such as replies and messages, until the log position that they depend on is durable, and then releases them in order.
+/// Otherwise a crash could undo a write that a client or a peer already knows about. The outputs of a turn that wrote nothing are held too,
+/// because they may reveal an earlier write that isn't durable yet.
 /// </summary>
 public sealed class HeldOutputs
 {
     private readonly Queue<(long Position, Output Output)> _held = new();
 
-    /// <summary>How many outputs wait.</summary>
+    /// <summary>The number of outputs that are being held.</summary>
     public int Count => _held.Count;
 
     /// <summary>The highest position known to be durable.</summary>
     public long Durable { get; private set; }
 
-    /// <summary>Takes an output that may leave once <paramref name="position"/> is durable. Positions never go down.</summary>
+    /// <summary>
+    /// Holds an output until <paramref name="position"/> is durable. The positions of successive calls must not decrease.
+    /// </summary>
     public void Hold(long position, Output output) => _held.Enqueue((position, output));
 
-    /// <summary>Everything up to <paramref name="position"/> is durable now.</summary>
+    /// <summary>Records that the log is durable up to <paramref name="position"/>.</summary>
     public void OnPersisted(long position) => Durable = Math.Max(Durable, position);
 
     /// <summary>Removes and returns the matching outputs in order, whether or not they are durable.</summary>
@@ -36,7 +39,9 @@ public sealed class HeldOutputs
         return withdrawn;
     }
 
-    /// <summary>Takes out the next output that may leave, in the order of <see cref="Hold"/>.</summary>
+    /// <summary>
+    /// Removes the next output whose position is durable, in the order of <see cref="Hold"/>. Returns false if there is none.
+    /// </summary>
     public bool TryRelease(out Output? output)
     {
         output = null;

@@ -8,21 +8,28 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>Tells a host with a virtual clock how far it may jump: what is under way, and when the next deadline is.</summary>
+/// <summary>
+/// Tells a host with a virtual clock, such as the test cluster, how far it may advance the time. It reports whether this node's planner has
+/// work in progress, and when its next deadline is.
+/// </summary>
 internal sealed class Outlook(ReplicaParts parts)
 {
-    /// <summary>True while a task planned here waits for a limit or a slot, or is claimed.</summary>
+    /// <summary>True while a task that this node plans is waiting for a limit or a slot, or is claimed.</summary>
     public bool HasOpenTasks =>
         parts.Due.IsBehind || Waiting.Queue.Tasks.Count > 0 || Waiting.Gates.Count > 0 || parts.Planner.Claims.Workflows.Any();
 
-    /// <summary>The same without the tasks that wait for a handler which no worker has, since time does not help those.</summary>
+    /// <summary>
+    /// Like <c>HasOpenTasks</c>, but without the tasks whose handler no worker has, because advancing the time doesn't help those.
+    /// </summary>
     public bool HasLiveTasks => parts.Due.IsBehind || parts.Planner.Claims.Workflows.Any() || Waiting.Queue.NextTicks != long.MaxValue
         || Waiting.Queue.Tasks.Lines.Any(line => line.Count > 0 && IsServed(line.Key.Need))
         || Waiting.Gates.Tasks.Any(task => Waiting.Queue.Tasks.Find(task) is null);
 
     private WaitingRoom Waiting => parts.Planner.Waiting;
 
-    /// <summary>From <paramref name="now"/> until the first moment at which time alone moves a task or a schedule; null for none.</summary>
+    /// <summary>
+    /// Returns the time from <paramref name="now"/> until a task or a schedule next advances because of time alone, or null if none will.
+    /// </summary>
     public TimeSpan? UntilDeadline(Now now)
     {
         if (parts.Due.IsBehind) return TimeSpan.Zero;
@@ -34,10 +41,13 @@ internal sealed class Outlook(ReplicaParts parts)
         return Until(now, all.Min());
     }
 
-    /// <summary>Until the next tick of a schedule.</summary>
+    /// <summary>Returns the time until the next occurrence of any schedule, or null if there is none.</summary>
     public TimeSpan? UntilTick(Now now) => Until(now, TicksOf(now, parts.Commands.Schedules.NextTickMs));
 
-    /// <summary>Until the first delay, timeout of a wait or workflow, or pause of a breaker that ends after that time.</summary>
+    /// <summary>
+    /// Returns the time until the first timer that is more than <c>after</c> away, or null. Timers are delays, the timeouts of waits and
+    /// workflows, and the pauses of circuit breakers.
+    /// </summary>
     public TimeSpan? UntilTimer(Now now, TimeSpan after)
     {
         var from = now.After(after);
@@ -46,10 +56,12 @@ internal sealed class Outlook(ReplicaParts parts)
         return Until(now, Waiting.Breakers.ProbeTicks.Where(ticks => ticks > from).Append(first).Min());
     }
 
-    /// <summary>True if a task's next attempt is due within that time.</summary>
+    /// <summary>Returns true if a task's next attempt is due within the given time.</summary>
     public bool HasRetryWithin(Now now, TimeSpan time) => RetriesWithin(now, time).Any();
 
-    /// <summary>True if the tree of that workflow has a task that is ready, runs, or is retried within that time.</summary>
+    /// <summary>
+    /// Returns true if the workflow's tree has a task that is ready, is running, or will be retried within the given time.
+    /// </summary>
     public bool IsAtWork(WorkflowId workflow, Now now, TimeSpan time)
     {
         if (parts.Due.IsBehind) return true;
@@ -58,12 +70,14 @@ internal sealed class Outlook(ReplicaParts parts)
             .Concat(parts.Planner.Claims.Workflows).Select(RootOf).Contains(RootOf(workflow));
     }
 
-    /// <summary>Says why the run of a workflow method is blocked. Returns null if it is not.</summary>
+    /// <summary>Returns the reason why a workflow method's run is blocked, or null if it isn't.</summary>
     public string? WhyBlocked(WorkflowId workflow) => parts.Store.Find(workflow)?.Run?.Method is { Block: { } block } method
         ? $"The run {workflow} of {method.Task.Tool} is blocked with {block.Code}: {block.Message}"
         : null;
 
-    /// <summary>True: many jumps follow, and deleting what has expired may wait for some of them.</summary>
+    /// <summary>
+    /// Announces whether many jumps of the clock will follow. If so, the deletion of expired workflows doesn't run after every jump.
+    /// </summary>
     public void ExpectJumps(bool areMany) => parts.Replicator.SweepsRarely = areMany;
 
     private static TimeSpan? Until(Now now, long ticks) => ticks == long.MaxValue ? null : new TimeSpan(ticks - now.Ticks);

@@ -14,12 +14,16 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Bytes of what nodes say to each other: <c>[type, fields…]</c> in MessagePack. Fields beyond the known ones are passed over. Reading
-/// never throws: anything else that is not a message of this version is refused, and the caller counts it.
+/// Encodes and decodes all messages between nodes, as <c>[type, fields…]</c> in MessagePack. Unknown trailing fields are skipped, so that
+/// newer versions can add some. Decoding never throws: any other input that isn't a message of this version is rejected, and the caller
+/// counts it.
 /// </summary>
 public static class PeerCodec
 {
-    /// <summary>Largest message: 24 MiB, room for the largest submission. Pushes and repair keep theirs below 1 MiB.</summary>
+    /// <summary>
+    /// The maximum size of a message, 24 MiB, which leaves space for the largest submission. Pushes and repair keep their messages below 1
+    /// MiB.
+    /// </summary>
     public const int FrameBytesMax = 24 << 20;
 
     private static readonly WireTable<MessageType, PeerMessage> Messages = new();
@@ -44,14 +48,14 @@ public static class PeerCodec
         Messages.Add(MessageType.PeerBatch, new WireForm<PeerBatch>(1, WriteBatch, ReadBatch));
     }
 
-    /// <summary>The bytes of <paramref name="message"/> for a node of this version.</summary>
+    /// <summary>Encodes <paramref name="message"/> for a node of this version.</summary>
     public static byte[] Encode(PeerMessage message) => Encode(message, LanguageLevel.Spoken);
 
-    /// <summary>The bytes for a node of that language level: without the fields that it would refuse.</summary>
+    /// <summary>Encodes a message for a node of the given language level, omitting the fields that such a node would reject.</summary>
     public static byte[] Encode(PeerMessage message, int level) =>
         CellPayloads.Write((ref writer) => Messages.Write(ref writer, message, level));
 
-    /// <summary>Reads what <see cref="Encode(PeerMessage)"/> wrote; false on anything else.</summary>
+    /// <summary>Decodes what <see cref="Encode(PeerMessage)"/> wrote. Returns false for any other input.</summary>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out PeerMessage? message)
     {
         message = null;

@@ -8,14 +8,23 @@ using Swim.Core.Replication;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Removes members that were replaced, as <c>swim remove</c> does: dead ones at whose address another node runs now, as after each start of a container without a volume. They lose their
-/// place an hour after they died, or at once where hardly any is left for newcomers. Then each newcomer also takes the place of the one that has been dead for the longest time, if that is an
-/// hour: containers that get another address each time would fill all places. Any other dead member keeps its place until somebody removes it: it may be behind a cut, and be voted
-/// with there, where few newcomers come.
+/// Automatically removes dead members that other nodes have replaced, as <c>swim remove</c> would. Otherwise containers without a volume,
+/// which get a new node ID at each start, would fill the member list.
 /// </summary>
+/// <remarks>
+/// The member list is near capacity when it is 90% full. The rules are:
+/// <list type="bullet">
+/// <item>A dead member whose address another node now uses is removed an hour after it died, or immediately if the list is near
+/// capacity.</item>
+/// <item>Near capacity, each new member also displaces the member that has been dead longest, provided that is at least an hour. This
+/// covers containers that get a new address at each start.</item>
+/// <item>Any other dead member stays until an operator removes it. It may be on the other side of a partition, and still count as a voter
+/// there, where few new members arrive.</item>
+/// </list>
+/// </remarks>
 internal sealed class ReplacedMembers(ReplicaCall call, CellStore store, RunWriter writes)
 {
-    /// <summary>Most members that are removed at one look.</summary>
+    /// <summary>The maximum number of replaced members that one check removes.</summary>
     public const int AtOnceMax = 500;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(10);
@@ -26,7 +35,7 @@ internal sealed class ReplacedMembers(ReplicaCall call, CellStore store, RunWrit
     private int _newcomers;
     private long _lookAt, _tellAt;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Checks the member list if a check is due, and writes the removals.</summary>
     public void Tend()
     {
         if (call.Now.Ticks < _lookAt) return;
@@ -39,7 +48,7 @@ internal sealed class ReplacedMembers(ReplicaCall call, CellStore store, RunWrit
         if (dead.Count == 0) return;
         var isFirst = call.Placement.Plans(Buckets.System);
         var gone = isFirst ? Replaced(others, dead, isCrowded) : [];
-        // By whoever saw them dead for so long: the first that acts may be a newcomer itself.
+        // Any node that has seen them dead for long enough does this, because the system bucket's planner may be a new member itself.
         if (isCrowded) gone.AddRange(Outlived(dead.Except(gone), others.Count + 1 - gone.Count));
         foreach (var member in gone) Remove(member);
         if (!isFirst || !isCrowded || gone.Count > 0 || call.Now.Ticks < _tellAt) return;
@@ -61,7 +70,8 @@ internal sealed class ReplacedMembers(ReplicaCall call, CellStore store, RunWrit
 
     private bool IsLongDead(MemberRecord member) => call.Now.Since(_deadSince[member.Id]) >= call.Settings.ReplacedKept;
 
-    // Only newcomers that came while there was hardly any room: whoever is there at the first look is none, and whoever was removed since made room for one.
+    // Counts only the members that joined while the list was near capacity. Members that are present at the first check don't count, and
+    // each later removal cancels out one new member.
     private void Count(List<MemberRecord> others, bool isCrowded)
     {
         var known = others.Select(static member => member.Id).ToHashSet();
@@ -76,7 +86,7 @@ internal sealed class ReplacedMembers(ReplicaCall call, CellStore store, RunWrit
         return [.. dead.Where(member => taken.Contains(AddressOf(member.Meta)) && (isCrowded || IsLongDead(member))).Take(AtOnceMax)];
     }
 
-    // One for each newcomer, and no more than leave some room: then all nodes begin to count anew.
+    // Removes one member for each new one, but only until the list is no longer near capacity. All nodes then reset their counts.
     private List<MemberRecord> Outlived(IEnumerable<MemberRecord> dead, int members)
     {
         var most = Math.Min(_newcomers, members + 1 - (call.Settings.MembersMax * 9 / 10));
@@ -92,5 +102,8 @@ internal sealed class ReplacedMembers(ReplicaCall call, CellStore store, RunWrit
     private static (string, int, int) AddressOf(MemberMeta meta) => (meta.Host, meta.GrpcPort, meta.UdpPort);
 }
 
-/// <summary>There is hardly room for newcomers: <paramref name="Members"/> of <paramref name="Most"/> places are taken, <paramref name="Dead"/> of them by dead members.</summary>
+/// <summary>
+/// Warns that the member list is nearly full: <paramref name="Members"/> of <paramref name="Most"/> entries are in use, and
+/// <paramref name="Dead"/> of them are dead members.
+/// </summary>
 public sealed record MembersCrowded(int Members, int Dead, int Most) : Notice;

@@ -10,8 +10,9 @@ using Swim.Core.Storage;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// The state core of a node: the cells of its buckets, their spread and repair, and the planning of their workflows. Synchronous
-/// and deterministic; a turn of inputs ends with a record for the log. Its outputs are held until that record is durable.
+/// The state core of a node. It stores the cells of the node's buckets, replicates and repairs them, and plans their workflows. It is
+/// synchronous and deterministic, and each turn (a batch of inputs) ends with a log record. <c>StateKernel</c> drives it, and holds its
+/// outputs until that record is durable.
 /// </summary>
 public sealed class ReplicaCore : ReplicaView
 {
@@ -19,13 +20,15 @@ public sealed class ReplicaCore : ReplicaView
     private readonly FullDiskInputs _fullDisk;
     private readonly Checkpointer _checkpointer;
 
-    /// <summary>A core that holds nothing yet.</summary>
+    /// <summary>Creates an empty core.</summary>
     public ReplicaCore(ReplicaSettings settings, Prng prng)
         : this(settings, prng, withPacks: static bucket => bucket)
     {
     }
 
-    /// <summary>A core whose view also shows sealed cells: <paramref name="withPacks"/> returns a copy of a bucket that has them.</summary>
+    /// <summary>
+    /// Creates a core whose view also shows archived cells. <paramref name="withPacks"/> returns a copy of a bucket that includes them.
+    /// </summary>
     internal ReplicaCore(ReplicaSettings settings, Prng prng, Func<Bucket, Bucket> withPacks)
         : base(new ReplicaParts(settings, prng), withPacks)
     {
@@ -35,109 +38,127 @@ public sealed class ReplicaCore : ReplicaView
         _checkpointer = new Checkpointer(Store);
     }
 
-    /// <summary>Makes the placements that <see cref="OnPlacement"/> is told of.</summary>
+    /// <summary>Computes the placements (the owners of each bucket) that are passed to <see cref="OnPlacement"/>.</summary>
     public RingKeeper Keeper { get; }
 
-    /// <summary>Takes in a log that was put aside; before <see cref="BeginUnreplicatedData"/>.</summary>
+    /// <summary>
+    /// Receives the contents of a quarantined log, which a removed member keeps from before it rejoined. Use it before
+    /// <see cref="BeginUnreplicatedData"/>.
+    /// </summary>
     public LogReceiver AsideReceiver => Replicator.Lost.Receiver;
 
-    /// <summary>All logs that were put aside are taken in; before <see cref="Start"/>.</summary>
+    /// <summary>Signals that all quarantined logs have been read. Call it before <see cref="Start"/>.</summary>
     public void BeginUnreplicatedData() => Replicator.Lost.Begin();
 
-    /// <summary>Takes note of the history files in the node's directory; before its log is opened.</summary>
+    /// <summary>Registers the history files in the node's directory. Call it before the log is opened.</summary>
     public void ReadHistoryFrom(IDisk disk) => Store.ReadHistoryFrom(disk);
 
-    /// <summary>Takes in what the log's checkpoint says of the node; before all else.</summary>
+    /// <summary>Restores the node's metadata from the log's checkpoint. Call it before restoring any bucket or record.</summary>
     public void RecoverMeta(ReadOnlyMemory<byte> meta) => Store.RecoverMeta(meta);
 
-    /// <summary>Takes in the state of one bucket from the log's checkpoint; before the records.</summary>
+    /// <summary>Restores the state of one bucket from the log's checkpoint. Call it before replaying records.</summary>
     public void RecoverBlock(ReadOnlyMemory<byte> block) => Store.RecoverBlock(block);
 
-    /// <summary>Takes in one record of the log; in order, before <see cref="Start"/>.</summary>
+    /// <summary>Replays one log record. Call it for each record in order, before <see cref="Start"/>.</summary>
     public void Recover(ReadOnlyMemory<byte> record) => Store.Recover(record);
 
     /// <summary>
-    /// A part of a bucket's state on the disk cannot be read. Peers are asked for it like for any other difference, and
-    /// this node writes under a new id, as it no longer knows which writes of its own it made.
+    /// Reports that a part of a bucket's state on disk is unreadable. Repair fetches it from the peers like any other difference. The node
+    /// also takes a new writer ID, because it no longer knows which writes it has made.
     /// </summary>
     public void LoseBlock(int bucket) => Store.LoseBlock(bucket);
 
-    /// <summary>As above, for every bucket there may be: a part of the log cannot be read, and nobody knows what it told of.</summary>
+    /// <summary>
+    /// Like <c>LoseBlock</c>, but for all buckets. Call it if a part of the log is unreadable, and the buckets that it changed are unknown.
+    /// </summary>
     public void LoseAll() => Store.LoseAll();
 
     /// <summary>
-    /// Finds the sealed workflows of damaged buckets in the history files again, and gives their number. Only for a node without another
-    /// owner, after its log was opened.
+    /// Rediscovers the archived workflows of damaged buckets in the history files, and returns their number. It is only for a node without
+    /// another owner to repair from, and must be called after the log is opened.
     /// </summary>
     internal long RebuildIndex(IDisk disk) => new IndexRebuild(Store, new HistoryDisk(disk, Store.Commons.Shares.OfPackCache)).Run();
 
-    /// <summary>Begins.</summary>
+    /// <summary>Starts the core, after recovery.</summary>
     public void Start(Now now, Outbox outbox) => _inputs.Start(now, outbox);
 
-    /// <summary>The members changed; the first call makes the node take part.</summary>
+    /// <summary>Handles a change of the members or owners. The core takes part in the cluster from the first call on.</summary>
     public void OnPlacement(Now now, Placement placement, Outbox outbox) => _inputs.OnPlacement(now, placement, outbox);
 
-    /// <summary>Another node said something; a malformed part of it is refused alone.</summary>
+    /// <summary>
+    /// Handles a message from another node in a turn of its own. A malformed cell is rejected without affecting the rest of the message.
+    /// </summary>
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox) => _inputs.OnMessage(now, from, message, outbox);
 
-    /// <summary>Someone outside asks something; answered exactly once.</summary>
+    /// <summary>Handles a client's command in a turn of its own. The command gets exactly one reply.</summary>
     public void OnCommand(Now now, long commandId, Command command, Outbox outbox) => _inputs.OnCommand(now, commandId, command, outbox);
 
-    /// <summary>True while inputs were taken in whose record is not made yet. Their outputs must stay in the outbox until it is.</summary>
+    /// <summary>
+    /// True if inputs have been handled whose log record hasn't been created yet. Their outputs must stay in the outbox until it is.
+    /// </summary>
     internal bool HasOpenTurn => _inputs.HasOpenTurn;
 
-    /// <summary>As <see cref="OnMessage"/>, but planning and the record may wait for <see cref="EndTurn"/>.</summary>
+    /// <summary>Like <see cref="OnMessage"/>, but planning and the log record may be deferred until <see cref="EndTurn"/>.</summary>
     internal void JoinTurn(Now now, NodeId from, PeerMessage message, Outbox outbox) => _inputs.JoinTurn(now, from, message, outbox);
 
-    /// <summary>The same for a command.</summary>
+    /// <summary>Like <c>OnCommand</c>, but planning and the log record may be deferred until <c>EndTurn</c>.</summary>
     internal void JoinTurn(Now now, long commandId, Command command, Outbox outbox) => _inputs.JoinTurn(now, commandId, command, outbox);
 
-    /// <summary>Plans what the inputs of the turn have changed, and makes the record.</summary>
+    /// <summary>Plans the workflows that the turn's inputs have changed, and creates the log record.</summary>
     internal void EndTurn(Now now, Outbox outbox) => _inputs.EndTurn(now, outbox);
 
-    /// <summary>A timer is due.</summary>
+    /// <summary>Handles a timer that is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox) => _inputs.OnTimer(now, timer, outbox);
 
-    /// <summary>Gives the index of history files its swap file; before the log is opened. The host disposes of it.</summary>
+    /// <summary>
+    /// Gives the index of the history files its swap file. Call it before the log is opened. The host disposes of the file.
+    /// </summary>
     public void SwapIndexTo(IndexSwap swap) => Store.Commons.Index.Swap = swap;
 
-    /// <summary>A job on history files is done.</summary>
+    /// <summary>Handles the completion of a job on the history files.</summary>
     public void OnHistoryDone(Now now, HistoryDone done, Outbox outbox) => _inputs.OnHistoryDone(now, done, outbox);
 
-    /// <summary>The disk has only the room that deleting needs, or more again. Meanwhile new workflows are refused.</summary>
+    /// <summary>
+    /// Reports whether the disk has only enough free space left for deleting data. While that is so, new workflows are rejected.
+    /// </summary>
     public void OnDiskShort(bool isShort) => Parts.Writes.Memory.IsDiskShort = isShort;
 
     /// <summary>Sets <see cref="Readiness.IsSearchingForPeers"/>. Deferred work is planned at the next <see cref="OnPlacement"/>.</summary>
     internal void SetSearchingForPeers(bool isSearching) => Replicator.Readiness.IsSearchingForPeers = isSearching;
 
-    /// <summary>A probe of that member was answered after so long.</summary>
+    /// <summary>Records the round-trip time of a probe to a member.</summary>
     public void OnRoundTrip(NodeId node, TimeSpan took) => Parts.Planner.Waiting.Offers.OnRoundTrip(node, took);
 
-    /// <summary>The next piece of a checkpoint of all that the records up to that position wrote; the first one begins a round.</summary>
+    /// <summary>
+    /// Returns the next piece of a checkpoint that covers the log up to the given position. If no checkpoint is in progress, this starts
+    /// one.
+    /// </summary>
     public CheckpointPiece NextPiece(long position)
     {
         if (!_checkpointer.IsUnderWay) _checkpointer.Begin(position);
         return _checkpointer.Next(position);
     }
 
-    /// <summary>The round of the last piece is over.</summary>
+    /// <summary>Ends the current checkpoint, which was either completed or abandoned.</summary>
     public void EndCheckpoint(bool isCompleted) => _checkpointer.End(isCompleted);
 
-    /// <summary>The disk is full. <paramref name="isDurable"/>: whether the log has all that is held of a bucket.</summary>
+    /// <summary>
+    /// Stops writing, because the disk is full. <paramref name="isDurable"/> tells whether the log has every change of a bucket.
+    /// </summary>
     public void StandStill(Now now, Func<int, bool> isDurable, Outbox outbox) => _fullDisk.Begin(now, isDurable, outbox);
 
-    /// <summary>The disk takes records again.</summary>
+    /// <summary>Resumes normal operation, after the disk has space for log records again.</summary>
     public void GoOn(Now now, Outbox outbox) => _fullDisk.End(now, outbox);
 
-    /// <summary>In the place of <see cref="OnPlacement"/> while the disk is full.</summary>
+    /// <summary>Replaces <see cref="OnPlacement"/> while the disk is full.</summary>
     public void SeePlacement(Placement placement) => _fullDisk.OnPlacement(placement);
 
-    /// <summary>In the place of <see cref="OnMessage"/> while the disk is full.</summary>
+    /// <summary>Replaces <see cref="OnMessage"/> while the disk is full. Only the messages that reads need are handled.</summary>
     public void TakeRead(Now now, NodeId from, PeerMessage message, Outbox outbox) => _fullDisk.OnMessage(now, from, message, outbox);
 
-    /// <summary>In the place of <see cref="OnCommand"/> while the disk is full.</summary>
+    /// <summary>Replaces <see cref="OnCommand"/> while the disk is full. Reads are served, and writes are rejected.</summary>
     public void AnswerRead(Now now, long commandId, Command command, Outbox outbox) => _fullDisk.OnCommand(now, commandId, command, outbox);
 
-    /// <summary>In the place of <see cref="OnTimer"/> while the disk is full.</summary>
+    /// <summary>Replaces <see cref="OnTimer"/> while the disk is full. All timers except the periodic tick are deferred.</summary>
     public void KeepTimer(Now now, NodeTimer timer, Outbox outbox) => _fullDisk.OnTimer(now, timer, outbox);
 }

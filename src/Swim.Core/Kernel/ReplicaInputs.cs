@@ -17,8 +17,8 @@ using Swim.Core.Sealing;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Runs a turn of the state core: routes each input to its component, plans the workflows that changed, and writes a log record. Design:
-/// docs/internals/state.md.
+/// Runs the turns of the state core. A turn routes one or more inputs to their components, plans the workflows that changed, and writes a
+/// log record. <c>ReplicaCore</c> delegates its inputs to this class, unless the disk is full. See docs/internals/state.md.
 /// </summary>
 internal sealed class ReplicaInputs(ReplicaParts parts)
 {
@@ -26,7 +26,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(100);
 
-    // No other node takes over during a shorter pause, so no repair is needed after it.
+    // If the process was suspended for less than this, no other node has taken over, so no repair is needed.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(2);
 
     private static readonly Refused NotJoined =
@@ -95,7 +95,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
     }
 
-    /// <summary>Handles a finished job on history files. Also called while the disk is full, because reads continue.</summary>
+    /// <summary>Handles a completed job on history files. It is also called while the disk is full, because reads continue.</summary>
     public void OnHistoryDone(Now now, HistoryDone done, Outbox outbox)
     {
         Begin(now, outbox);
@@ -138,9 +138,12 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         End();
     }
 
-    /// <summary>False until this node has joined, and for a sender that was removed and hasn't rejoined.</summary>
+    /// <summary>Returns false until this node has joined, and for a sender that was removed and hasn't rejoined.</summary>
     public bool ListensTo(NodeId node) => _call.Placement is not null && !IsRemoved(node);
 
+    /// <summary>
+    /// Prepares for an input. If the process has been suspended since the last one, this starts a repair before anything is planned.
+    /// </summary>
     public void Begin(Now now, Outbox outbox)
     {
         var away = _call.Placement is null ? TimeSpan.Zero : SinceLastInput(now);
@@ -149,6 +152,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (away >= PauseMin) _replicator.AskAfterPause(away);
     }
 
+    /// <summary>Ends the turn: plans, serves the commands that this node has sent to itself, and creates the log record.</summary>
     public void End()
     {
         _replicator.Settle();
@@ -176,7 +180,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     {
         HasOpenTurn = true;
         parts.Commands.Relay.DeliverLocal(parts.Commands.Server);
-        // The next input must see a new level or a removal, and planning needs what is left of the budget.
+        // The next input must see a new language level or a removal, and planning needs the rest of the work budget. So both end the turn.
         if (_store.HasSystemNews || _store.Budget.IsSpentOnInputs) End();
         else _store.CutIfWide();
     }
@@ -225,7 +229,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         return false;
     }
 
-    // The handlers of frames and commands load archived workflows themselves.
+    // Frames and commands aren't listed, because their handlers load archived workflows themselves.
     private static IEnumerable<WorkflowId> WorkflowsOf(PeerMessage message) => message switch
     {
         AttemptEnded ended => [ended.Attempt.Workflow],

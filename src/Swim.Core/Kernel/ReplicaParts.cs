@@ -12,7 +12,10 @@ using Swim.Core.Sealing;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>Makes the parts of the state core, and tells those who plan and serve what replication has found.</summary>
+/// <summary>
+/// The composition root of the state core. It creates and wires all components, and passes the events of replication on to the components
+/// that plan workflows and serve commands.
+/// </summary>
 internal sealed class ReplicaParts : IReplicationListener, IPackUser
 {
     public ReplicaParts(ReplicaSettings settings, Prng prng)
@@ -66,6 +69,9 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
 
     public ReplicaInputs Inputs { get; }
 
+    /// <summary>
+    /// Returns a test for the workflows that must stay in memory, because an attempt, a pending write or a waiting command needs them.
+    /// </summary>
     public Predicate<WorkflowId> FindInUse()
     {
         var watched = Planner.Claims.Workflows.Concat(Displaced.Workflows).ToHashSet();

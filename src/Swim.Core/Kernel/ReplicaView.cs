@@ -13,7 +13,10 @@ using Swim.Core.Sealing;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>What can be seen of the state core from outside; nothing here changes it.</summary>
+/// <summary>
+/// The read-only view of the state core, for metrics, health checks, the API and the simulator's checkers. Nothing here changes the core's
+/// state.
+/// </summary>
 public abstract class ReplicaView
 {
     private readonly Func<Bucket, Bucket> _withPacks;
@@ -24,128 +27,154 @@ public abstract class ReplicaView
         _withPacks = withPacks;
     }
 
-    /// <summary>True while the disk is full.</summary>
+    /// <summary>True while the disk is full, and the core therefore writes nothing.</summary>
     public bool StandsStill => Parts.Call.IsDiskFull;
 
-    /// <summary>The IDs of the revoked tokens; the set never changes.</summary>
+    /// <summary>The IDs of the revoked tokens. The returned set is an immutable snapshot.</summary>
     public IReadOnlySet<ulong> RevokedTokens => Store.System.Revocations;
 
-    /// <summary>How many cells are held.</summary>
+    /// <summary>The number of cells that this node stores.</summary>
     public long CellCount => Store.CellCount;
 
-    /// <summary>Those among them that tell of the cluster's origin. They stay for good.</summary>
+    /// <summary>The number of cells that record the cluster's origin. They are never deleted.</summary>
     internal int OriginCellCount =>
         Store.Find(Buckets.System)?.Cells.Count(static cell => cell.Key.Kind is CellKind.ClusterOrigin or CellKind.ClustersJoined) ?? 0;
 
-    /// <summary>True where it holds old work, and knows of no origin of its cluster.</summary>
+    /// <summary>Returns true if this node stores old work, but knows no origin of its cluster.</summary>
     internal bool LacksOrigin(long nowUnixMs) => Replicator.Origins.LacksOrigin(nowUnixMs);
 
-    /// <summary>How much memory its workflows take, in bytes, as it counts them.</summary>
+    /// <summary>The estimated memory that this node's workflows use, in bytes.</summary>
     public long HeldBytes => Parts.Writes.Memory.HeldBytes;
 
-    /// <summary>What it is working on. Of any thread.</summary>
+    /// <summary>The workflow or schedule that the core is working on. Any thread may read it.</summary>
     public InHand InHand => Store.InHand;
 
-    /// <summary>The workflows and schedules that are set aside here.</summary>
+    /// <summary>The workflows and schedules that are quarantined here, because they crashed or hung this node.</summary>
     public IReadOnlyList<Offender> Offenders => Parts.Commands.Offenders.All;
 
-    /// <summary>How many workflows are held, without those in <see cref="History"/>.</summary>
+    /// <summary>The number of workflows in memory, excluding the archived ones in <see cref="History"/>.</summary>
     public int WorkflowCount => Parts.Runs.Count;
 
-    /// <summary>What is in history files.</summary>
+    /// <summary>A snapshot of the state of the history files.</summary>
     public HistoryLook History => Parts.History.Look;
 
-    /// <summary>How many cells or frames were refused: malformed, from too far in the future, without room to wait for their time, or more results of a task than are kept.</summary>
+    /// <summary>
+    /// The number of cells or frames that were rejected. They were malformed, too far in the future, found no space to wait until their
+    /// time, or exceeded the number of results that a task keeps.
+    /// </summary>
     public long RejectedCount => Replicator.Intake.RejectedCount + Store.CappedCount;
 
-    /// <summary>How many frames were refused because a stamp was more than 10 s ahead of this node's clock: some node's clock is wrong.</summary>
+    /// <summary>
+    /// The number of frames that were rejected because a timestamp was more than 10 s ahead of this node's clock. It indicates that some
+    /// node's clock is wrong.
+    /// </summary>
     public long TooFarAheadCount => Replicator.Intake.TooFarAheadCount;
 
-    /// <summary>How often a repair found a bucket to differ where both had seen the same writes: a fault of a disk or of this program.</summary>
+    /// <summary>
+    /// The number of times that repair found a bucket to differ although both nodes had seen the same writes. It indicates a faulty disk or
+    /// a bug.
+    /// </summary>
     public long UnexplainedCount => Replicator.Repairer.UnexplainedCount;
 
-    /// <summary>How far this node's clock is ahead of the others', in milliseconds, behind where negative, while it is off and originates nothing; 0 while it is not.</summary>
+    /// <summary>
+    /// How far this node's clock is ahead of the other nodes' clocks in milliseconds, or behind them if negative. It is 0 unless the clock
+    /// is so far off that the node makes no writes of its own.
+    /// </summary>
     public long ClockOffByMs => Replicator.Clock.OffByMs;
 
-    /// <summary>That time by the others' clocks.</summary>
+    /// <summary>Converts a local time to the time of the other nodes' clocks.</summary>
     internal Now SharedTime(Now now) => Replicator.Clock.SharedTime(now);
 
-    /// <summary>How far this node's latest stamp is ahead of the time, in milliseconds, where that is more than 10 s; else 0.</summary>
+    /// <summary>
+    /// How far this node's latest timestamp is ahead of the current time, in milliseconds. It is 0 unless that exceeds 10 s.
+    /// </summary>
     internal long StampsAheadMs => Replicator.Clock.StampsAheadMs;
 
-    /// <summary>True while it originates nothing, since its stamps are so far ahead that the other members refuse them.</summary>
+    /// <summary>
+    /// True while this node makes no writes of its own, because its timestamps are so far ahead that the other members reject them.
+    /// </summary>
     internal bool AreStampsRefused => Replicator.Clock.AreStampsRefused;
 
-    /// <summary>How many members refused in the last minute what this node wrote, since its stamps were too far ahead.</summary>
+    /// <summary>
+    /// The number of members that have rejected this node's writes in the last minute, because its timestamps were too far ahead.
+    /// </summary>
     public int RefusedByCount => Replicator.Clock.RefusedBy;
 
-    /// <summary>The latest stamp that this node gave out or took note of. To look at, by this node's own loop only.</summary>
+    /// <summary>The latest timestamp that this node has issued or observed. Read it only on the node's state loop.</summary>
     public HlcTimestamp LastStamp => Store.Clock.Last;
 
-    /// <summary>How many cells were refused as malformed.</summary>
+    /// <summary>The number of cells that were rejected as malformed.</summary>
     public long MalformedCount => Replicator.Intake.MalformedCount;
 
-    /// <summary>How many tasks planned here could run and wait for a slot.</summary>
+    /// <summary>The number of ready tasks that this node plans, and that are waiting for a slot.</summary>
     public int WaitingCount => Parts.Planner.Waiting.Queue.Tasks.Count;
 
-    /// <summary>How many tasks planned here have not started, ready or not.</summary>
+    /// <summary>The number of tasks that this node plans and that haven't started, whether or not they are ready.</summary>
     public long BacklogCount => Parts.Planner.Waiting.Backlog.Count;
 
-    /// <summary>How many tasks planned here wait for what no worker has served for five minutes.</summary>
+    /// <summary>The number of tasks that this node plans, and whose handler has had no worker for five minutes.</summary>
     public int UnservedCount => Parts.Planner.Waiting.Unserved.Count;
 
     /// <inheritdoc cref="MethodHealth"/>
     internal MethodHealth Methods => Parts.Commands.Methods.Health;
 
-    /// <summary>The limits of a namespace that this node owns, and that are in use.</summary>
+    /// <summary>Returns the namespace's concurrency and rate limits that this node owns, and that are in use.</summary>
     public IEnumerable<LimitLook> LimitsIn(string space) => Parts.Planner.Waiting.Limits.In(space);
 
-    /// <summary>The circuit breakers that this planner has for a namespace.</summary>
+    /// <summary>Returns this planner's circuit breakers for a namespace.</summary>
     public IEnumerable<BreakerLook> BreakersIn(string space) => Parts.Planner.Waiting.Breakers.In(space);
 
-    /// <summary>What this node plans that is not done, and when it next has to act by itself.</summary>
+    /// <summary>Reports this planner's unfinished work and its next deadline, for hosts with a virtual clock.</summary>
     internal Outlook Outlook => new(Parts);
 
-    /// <summary>Which workers the members have.</summary>
+    /// <summary>The directory of every member's workers.</summary>
     public PoolDirectory Pools => Parts.Planner.Waiting.Offers.Directory;
 
-    /// <summary>How many frames wait because a stamp is 0.5 s to 10 s ahead of this node's clock.</summary>
+    /// <summary>The number of frames that are waiting because a timestamp is between 0.5 s and 10 s ahead of this node's clock.</summary>
     public int HeldFrameCount => Replicator.Intake.HeldCount;
 
-    /// <summary>How many workflows this node collected since it started.</summary>
+    /// <summary>The number of workflows that this node has garbage-collected since it started.</summary>
     public long CollectedCount => Replicator.Collector.CollectedCount;
 
-    /// <summary>The most writer ids that the context of one bucket has an entry of.</summary>
+    /// <summary>The largest number of writer IDs in the causal context of any bucket.</summary>
     public int WritersMost => Replicator.Cap.Most;
 
-    /// <summary>Entries of writer ids that were given up, retired here since the start.</summary>
+    /// <summary>The number of entries for outdated writer IDs that this node has dropped since it started.</summary>
     public long RetiredCount => Replicator.Retirement.RetiredCount;
 
-    /// <summary>The id under which this node writes.</summary>
+    /// <summary>This node's writer ID, which marks each of its writes.</summary>
     public ulong Writer => Store.Writer;
 
-    /// <summary>How many tombstones are held.</summary>
+    /// <summary>The number of tombstones that this node stores.</summary>
     public int TombstoneCount => Replicator.Collector.TombstoneCount;
 
-    /// <summary>How many workflows were refused as older than all that is known here; offered again, counted again.</summary>
+    /// <summary>
+    /// The number of workflows that were rejected because they are older than their bucket's low-water mark. A workflow counts again each
+    /// time that it is offered.
+    /// </summary>
     public long BelowFloorCount => Replicator.Intake.BelowFloorCount;
 
-    /// <summary>How many workflows this node set aside since it started, as every other home owner refuses them.</summary>
+    /// <summary>
+    /// The number of workflows that this node has quarantined since it started, because every other home owner rejects them.
+    /// </summary>
     public long SetAsideCount => Replicator.Refusals.SetAsideCount;
 
-    /// <summary>How far that up to which this node has heard everything lies behind now: the grace at best.</summary>
+    /// <summary>
+    /// How far the horizon is behind the current time. The horizon is the time up to which this node has received every member's writes.
+    /// The lag is at least the grace period.
+    /// </summary>
     public TimeSpan FloorLag => Replicator.Collector.Lag;
 
-    /// <summary>Names the ring in use: equal on nodes that agree on every owner; 0 before the first placement.</summary>
+    /// <summary>A hash of the ring in use, which is equal on nodes that agree on all owners. It is 0 before the first placement.</summary>
     public ulong RingFingerprint => Placement?.Map.Fingerprint ?? 0;
 
-    /// <summary>The members that are up and said last that they have another ring.</summary>
+    /// <summary>The live members that last reported a different ring.</summary>
     public IReadOnlyList<NodeId> OnOtherRings => Placement is null ? [] : Replicator.Views.Differing;
 
-    /// <summary>How many of the workflows held have not ended.</summary>
+    /// <summary>The number of stored workflows that haven't finished.</summary>
     public int RunningCount => Parts.Runs.RunningCount;
 
-    /// <summary>Who owns what, as this core sees it; null before it takes part. Used by this node's own loop only.</summary>
+    /// <summary>This core's view of each bucket's owners. Null until the node has joined. Read it only on the node's state loop.</summary>
     public Placement? Placement => Parts.Call.Placement;
 
     /// <summary>The language level that the cluster uses, as far as this node knows.</summary>
@@ -156,16 +185,23 @@ public abstract class ReplicaView
 
     internal IReadOnlyList<PoolPause> PoolPauses => Store.System.Pause.Pools.Active;
 
-    /// <summary>True when it plans and serves, but for buckets that <see cref="IsInInitialSync"/>.</summary>
+    /// <summary>
+    /// True if the node plans workflows and serves commands, except in buckets for which <see cref="IsInInitialSync"/> is true.
+    /// </summary>
     public bool IsReady => Replicator.Readiness.IsReady;
 
-    /// <summary>Why a rollout should not stop the next node yet, as a sentence. Null from the first time since the start that it may.</summary>
+    /// <summary>
+    /// A sentence that explains why a rollout shouldn't stop the next node yet. Once it has become null, it stays null until the next
+    /// start.
+    /// </summary>
     public string? WhyUnsettled => Replicator.Settling.WhyNot;
 
     /// <inheritdoc cref="Replication.Repair.CopiedPeers.AwaitsPartner"/>
     internal bool AwaitsPartner => Replicator.Copied.AwaitsPartner;
 
-    /// <summary>What needs an operator although this node works, with the remedies; null for nothing.</summary>
+    /// <summary>
+    /// Describes the problems that need an operator although this node works, with their remedies. Null if there are none.
+    /// </summary>
     internal string? WhyDegraded => (Replicator.MissingCopies.Report, Parts.Planner.Waiting.Unserved.Report) switch
     {
         ({ } copies, { } work) => $"{copies} {work}",
@@ -178,53 +214,63 @@ public abstract class ReplicaView
 
     private protected Replicator Replicator => Parts.Replicator;
 
-    /// <summary>True while this node is a new owner of the bucket and may lack writes of it.</summary>
+    /// <summary>Returns true while this node is a new owner of the bucket, and may be missing some of its writes.</summary>
     public bool IsInInitialSync(int bucket) => Replicator.InitialSync.IsUnderWay(bucket);
 
-    /// <summary>How many buckets this node owns anew and may lack writes of.</summary>
+    /// <summary>The number of buckets that this node has newly come to own, and in which it may be missing writes.</summary>
     public int InitialSyncCount => Replicator.InitialSync.Count;
 
-    /// <summary>What this node holds and should not, and hands over.</summary>
+    /// <summary>The progress of handing over the buckets that this node stores but no longer owns.</summary>
     public HandoffLook Handoff => new(Replicator.Handoff.Left, Replicator.Handoff.Waiting, Replicator.Handoff.DroppedCount);
 
-    /// <summary>How many buckets each home owner has still to get from this node, which holds them and should not.</summary>
+    /// <summary>For each home owner, the number of buckets that it has yet to receive from this node's handoff.</summary>
     public IReadOnlyDictionary<NodeId, int> HandoffMissing => Placement is null ? new SortedDictionary<NodeId, int>() : Replicator.Handoff.Missing();
 
-    /// <summary>Cells of a life of this node that was removed, of which no owner is known to have seen the writes; they take part in nothing.</summary>
+    /// <summary>
+    /// Counts the cells from before this node was removed from the cluster that no owner is known to have. They are neither replicated nor
+    /// planned.
+    /// </summary>
     public (int Cells, int Workflows) Lost => (Replicator.Lost.CellCount, Replicator.Lost.WorkflowCount);
 
-    /// <summary>Those cells.</summary>
+    /// <summary>The cells that <c>Lost</c> counts.</summary>
     public IEnumerable<Cell> LostCells => Replicator.Lost.Cells;
 
-    /// <summary>True when this node leaves and has handed over everything.</summary>
+    /// <summary>True if this node is leaving, and has handed over all of its data.</summary>
     public bool IsHandedOver => Placement is { IsLeaving: true } && Replicator.Handoff.IsDone;
 
-    /// <summary>A digest of the bucket's cells: equal on two replicas when their cells are; 0 when it holds none.</summary>
+    /// <summary>Returns a digest of the bucket's cells, which is equal on replicas with equal cells. It is 0 for an empty bucket.</summary>
     public UInt128 DigestOf(int bucket) => Store.Find(bucket)?.Digest ?? 0;
 
-    /// <summary>The workflow as this replica has it, or null.</summary>
+    /// <summary>Returns the view of a workflow as this replica has it, or null.</summary>
     public WorkflowView? Peek(WorkflowId workflow) =>
         Find(workflow) is { Run: { } run } cells
             ? WorkflowViews.Of(cells, run, AckLevel.None)
             : null;
 
-    /// <summary>The workflows of which this replica holds a cell, ascending.</summary>
+    /// <summary>The workflows of which this replica stores any cell, in ascending order.</summary>
     public IEnumerable<WorkflowId> Workflows => Held.Where(static bucket => bucket.Number != Buckets.System)
         .SelectMany(static bucket => bucket.Workflows).Select(static workflow => workflow.Id).Order();
 
-    /// <summary>The cells of a workflow as this replica has them, or null. To look at, by this node's own loop only.</summary>
+    /// <summary>
+    /// Returns this replica's cells of a workflow, or null. Read them only on the node's state loop, and don't modify them.
+    /// </summary>
     public WorkflowCells? Find(WorkflowId workflow) => BucketOf(workflow)?.Find(workflow);
 
-    /// <summary>For checkers: tells of each cell that this node writes, while it still holds what it decided on.</summary>
+    /// <summary>
+    /// Registers a callback for the simulator's checkers. It receives each cell that this node writes, while the state on which the write
+    /// was decided is still intact.
+    /// </summary>
     internal void WatchWrites(Action<Cell, Now> watch) => Store.Writing = cell => watch(cell, Parts.Call.Now);
 
-    /// <summary>True while this replica has the tombstone of a workflow.</summary>
+    /// <summary>Returns true while this replica has the workflow's tombstone.</summary>
     public bool HasTombstone(WorkflowId workflow) => BucketOf(workflow)?.Forgotten.Find(workflow) is not null;
 
-    /// <summary>The buckets that hold something, ascending. To look at, by this node's own loop only.</summary>
+    /// <summary>
+    /// The buckets that aren't empty, in ascending order. Read them only on the node's state loop, and don't modify them.
+    /// </summary>
     public IEnumerable<Bucket> Held => Store.Buckets.Select(bucket => bucket.HasSealed ? _withPacks(bucket) : bucket);
 
-    /// <summary>Returns the bucket with only the cells that are in memory, or null if it holds nothing.</summary>
+    /// <summary>Returns the bucket with only the cells that are in memory, or null if it is empty.</summary>
     internal Bucket? FindInMemory(int bucket) => Store.Find(bucket);
 
     private Bucket? BucketOf(WorkflowId workflow) => Store.Find(Buckets.BucketOf(workflow.Place)) is { } bucket

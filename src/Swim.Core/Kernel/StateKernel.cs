@@ -13,15 +13,36 @@ using Swim.Core.Storage;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// The state and the scheduling core of one node, joined the same way in the real node and in the simulator: outputs of the
-/// persisting core are held until the log position they depend on is durable, and messages to this node itself stay inside.
-/// The host gives inputs, then takes outputs until there are none.
+/// Joins a node's two state machines: <c>ReplicaCore</c>, which stores and plans workflows, and <c>SchedulerCore</c>, which runs tasks. It
+/// holds the replica's outputs until the log position that they depend on is durable, and delivers the node's messages to itself
+/// internally. The real node and the simulator use it in the same way: the host passes in an input, and then takes outputs until there are
+/// none.
 /// </summary>
 /// <remarks>
-/// Given out are <see cref="Persist"/> (positions go on from the recovered records in this order), <see cref="SendToPeer"/> to other nodes,
-/// <see cref="SetTimer"/>, <see cref="StartTask"/>, <see cref="StopTask"/>, <see cref="Answer"/>, <see cref="HistoryJob"/>s and
-/// <see cref="Notice"/>s.
-/// Owned by one loop.
+/// A turn is a batch of inputs that share one round of planning and usually one log record. It has these steps:
+/// <list type="number">
+/// <item>The host passes inputs to <c>StateKernel.OnCommand</c>, <c>StateKernel.OnMessage</c> and the other handlers.
+/// <c>ReplicaCore.JoinTurn</c> applies a command or a frequent message immediately, but its outputs stay in the replica's outbox. Any other
+/// input for the replica ends the open turn first.</item>
+/// <item>The host calls <c>StateKernel.EndTurn</c>, in which <c>SchedulerCore.EndTurn</c> grants the free slots. Without
+/// <c>HasLongTurns</c>, this happens after every input.</item>
+/// <item><c>ReplicaInputs.End</c> plans the changed workflows, assigns slots, prepares the replies and creates the log record.</item>
+/// <item><c>StateKernel.Collect</c> numbers the record, and queues it for the host as a <see cref="Persist"/> output. Messages and replies
+/// go to <c>HeldOutputs.Hold</c>, with the position of the latest record.</item>
+/// <item>The host takes the outputs with <c>StateKernel.TryTake</c>, syncs the log, and calls <c>StateKernel.OnPersisted</c>.</item>
+/// <item><c>StateKernel.Release</c> queues the held outputs that are now durable. A message to this node itself becomes a new input.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>No message or reply of the replica leaves before all earlier log records are durable, even if its turn wrote nothing. While the
+/// disk is full, the replica reveals only durable state instead.</item>
+/// <item>Log records, <see cref="SetTimer"/>, <see cref="Notice"/> and <see cref="HistoryJob"/> outputs never wait. Neither do the outputs
+/// of the scheduler, such as <see cref="StartTask"/> and <see cref="StopTask"/>, because it stores nothing.</item>
+/// <item>Records are numbered in the order in which they are queued, continuing from the recovered log. <c>Durable</c> never exceeds
+/// <c>Appended</c>.</item>
+/// <item>Each command gets exactly one <see cref="Answer"/>, and a <see cref="SendToPeer"/> output is always for another node.</item>
+/// <item>The kernel isn't thread-safe, so a single loop must own it.</item>
+/// </list>
 /// </remarks>
 public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore scheduler)
 {
@@ -32,16 +53,18 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     private readonly HeldOutputs _held = new();
     private readonly Queue<Output> _out = new();
     private readonly Queue<PeerMessage> _toSelf = new();
+
+    // The position of the last record that changed each bucket, and of the last record that doesn't name its buckets.
     private readonly long[] _lastRecordOfBucket = new long[Buckets.CountOfAll];
     private long _lastRecordOfAllBuckets;
 
     /// <summary>
-    /// True where the host gives several inputs and then calls <see cref="EndTurn"/>, so that they share one round of planning, one record
-    /// and one push to each peer. Default false: each input is a turn.
+    /// True if the host passes several inputs and then calls <see cref="EndTurn"/>, so that they share one round of planning, one record
+    /// and one push to each peer. The default is false, which makes each input a turn.
     /// </summary>
     public bool HasLongTurns { get; init; }
 
-    /// <summary>The position of the last record given to the log.</summary>
+    /// <summary>The position of the last record that was queued for the log.</summary>
     public long Appended { get; private set; }
 
     /// <summary>The position up to which the log is durable.</summary>
@@ -59,7 +82,9 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         OnAllDamaged = replica.LoseAll,
     };
 
-    /// <summary>The log was opened; its last record has this position, replayed or not.</summary>
+    /// <summary>
+    /// Reports that the log was opened, and that its last record has this position, whether or not that record was replayed.
+    /// </summary>
     public void OnRecovered(long position)
     {
         Appended = position;
@@ -89,7 +114,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         AfterScheduler(now);
     }
 
-    /// <summary>The members changed.</summary>
+    /// <summary>Handles a change of the member list.</summary>
     public void OnMembers(Now now, MembersSnapshot members)
     {
         EndReplicaTurn(now);
@@ -127,14 +152,14 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         AfterScheduler(now);
     }
 
-    /// <summary>An attempt started here ended.</summary>
+    /// <summary>Handles the outcome of an attempt that this node started.</summary>
     public void OnTaskFinished(Now now, AttemptId attempt, AttemptOutcome outcome)
     {
         scheduler.OnTaskFinished(now, attempt, outcome, _schedulerOutbox);
         AfterScheduler(now);
     }
 
-    /// <summary>The program of an attempt started here has written to that stream.</summary>
+    /// <summary>Handles text that an attempt's program has written to one of its output streams.</summary>
     public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text) =>
         scheduler.OnTaskOutput(now, attempt, stream, text, _schedulerOutbox);
 
@@ -145,7 +170,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         AfterScheduler(now);
     }
 
-    /// <summary>A timer is due.</summary>
+    /// <summary>Handles a timer that is due.</summary>
     public void OnTimer(Now now, NodeTimer timer)
     {
         if (timer.Kind >= SchedulerCore.TimersFrom)
@@ -174,7 +199,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         AfterReplica(now);
     }
 
-    /// <summary>A <see cref="HistoryJob"/> was carried out.</summary>
+    /// <summary>Handles the completion of a <see cref="HistoryJob"/>.</summary>
     public void OnHistoryDone(Now now, HistoryDone done)
     {
         EndReplicaTurn(now);
@@ -182,7 +207,9 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         AfterReplica(now);
     }
 
-    /// <summary>The log is durable up to <paramref name="position"/>.</summary>
+    /// <summary>
+    /// Reports that the log is durable up to <paramref name="position"/>, which releases the outputs that were waiting for it.
+    /// </summary>
     public void OnPersisted(Now now, long position)
     {
         _held.OnPersisted(position);
@@ -204,7 +231,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         while (_toSelf.Count > 0 || scheduler.OwesGrants);
     }
 
-    /// <summary>Takes the next thing to carry out; false when there is none until the next input.</summary>
+    /// <summary>Takes the next output for the host to carry out. Returns false if there is none until the next input.</summary>
     public bool TryTake(out Output? output) => _out.TryDequeue(out output);
 
     private void StandStill(Now now)

@@ -2,10 +2,13 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>The pending timers of a host's loop, ordered by due time and then by arrival.</summary>
+/// <summary>
+/// The pending timers of a host's loop, ordered by due time and then by arrival. The real node and the simulator share it, so that they
+/// fire timers in the same order.
+/// </summary>
 internal sealed class TimerQueue
 {
-    /// <summary>The state kernel's timer that only asks for a turn, so that one call can serve several requests.</summary>
+    /// <summary>The state kernel's timer that only requests a turn. If several of these are due, one firing serves them all.</summary>
     public static readonly NodeTimer TurnRequest = new(Planning.WaitingRoom.Timer, 0, 0);
 
     private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();

@@ -5,7 +5,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of <see cref="RunFacts"/>. Release 0.3 has the error of an output among the labels, where no name has a $.</summary>
+/// <summary>
+/// Encodes <see cref="RunFacts"/> for messages between nodes. Release 0.3 has no field for the error of a workflow's output, so older nodes
+/// get that error as a label. It can't collide with a real label, whose name never contains a dollar sign.
+/// </summary>
 internal static class FactsCodec
 {
     private const string ErrorLabel = "$output_error=";

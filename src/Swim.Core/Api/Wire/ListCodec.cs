@@ -6,7 +6,10 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of lists. A list of schedules travels as a search for workflows, since that is what release 0.3 reads.</summary>
+/// <summary>
+/// Encodes list commands and their pages for messages between nodes. A list of schedules is sent as a special search for workflows, because
+/// that is the form that release 0.3 reads.
+/// </summary>
 internal static class ListCodec
 {
     private static readonly WireForm<WorkflowSummary> SummaryForm = new WireForm<WorkflowSummary>(
@@ -92,6 +95,7 @@ internal static class ListCodec
         },
         static (ref from) => new(from.ReadList(SummaryForm.Read, ListCommand.LimitMax), from.ReadBoolean(), from.ReadBuckets()));
 
+    /// <summary>Converts a list of schedules to the form in which it is sent. <c>FromWire</c> converts it back.</summary>
     public static Command AsSent(Command command) => command is ListSchedulesCommand list
         ? new ListCommand(list.Namespace, list.After, list.Limit, 0, list.NamePart, "", list.Buckets)
         {
@@ -106,7 +110,7 @@ internal static class ListCodec
     public static Reply AsSent(Reply reply) =>
         reply is SchedulesListed page ? new Listed([.. page.Schedules.Select(AsSent)], page.HasMore, page.Missing) : reply;
 
-    /// <summary>An empty page is the same for both kinds.</summary>
+    /// <summary>An empty page looks the same for workflows and schedules, so it stays a page of workflows.</summary>
     public static Reply AsMeant(Reply reply) =>
         reply is Listed { Workflows: [_, ..] all } page && all.All(static one => one.Facts?.Schedule is not null)
             ? new SchedulesListed([.. all.Select(one => new ListedSchedule(one.Place, one.Facts!.Schedule!))], page.HasMore, page.Missing)

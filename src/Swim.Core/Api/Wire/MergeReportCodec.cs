@@ -7,7 +7,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of a merge report in an answer; nil where there is none.</summary>
+/// <summary>
+/// Encodes a workflow's merge report for replies between nodes. The report lists the tasks that ran twice during a partition, and the
+/// attempts that used a replaced result. A missing report is encoded as nil.
+/// </summary>
 internal static class MergeReportCodec
 {
     private static readonly WireForm<TaskRun> RunForm = new WireForm<TaskRun>(

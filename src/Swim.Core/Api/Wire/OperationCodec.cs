@@ -6,7 +6,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of what is done to a workflow by hand. All operations have the fields of a retry.</summary>
+/// <summary>
+/// Encodes the manual operations on a workflow, such as retry, pause and rollback, for messages between nodes. All operations share one
+/// layout, with a tag followed by the fields of a retry. Other operations leave the unused fields empty.
+/// </summary>
 internal static class OperationCodec
 {
     private enum Operation : byte

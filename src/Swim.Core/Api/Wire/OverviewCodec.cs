@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of an overview.</summary>
+/// <summary>
+/// Encodes the command and the reply for the dashboard's overview, for messages between nodes. A slot here is one interval of the
+/// overview's time series.
+/// </summary>
 internal static class OverviewCodec
 {
     private static readonly WireForm<SlotTally> SlotForm = new WireForm<SlotTally>(

@@ -4,7 +4,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of a refusal.</summary>
+/// <summary>
+/// Encodes a rejection (<c>Refused</c>) for replies between nodes. Each <c>Then</c> adds a field that is only sent to nodes of that
+/// language level or higher.
+/// </summary>
 internal static class RefusalCodec
 {
     public static WireForm<Refused> Form => new WireForm<Refused>(
@@ -37,5 +40,6 @@ internal static class RefusalCodec
             static (ref to, refusal) => to.WriteId(refusal.Successor ?? default),
             static (ref from, refusal) => refusal with { Successor = from.ReadId().OrNull() });
 
+    // Older nodes name the key's holder only in the message text. The field, if it is present, overrides this value.
     private static Refused WithOldHolder(Refused refusal) => refusal with { Holder = OldTexts.HolderIn(refusal) };
 }

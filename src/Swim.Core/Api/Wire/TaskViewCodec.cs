@@ -6,7 +6,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of a task in an answer, and of its log.</summary>
+/// <summary>
+/// Encodes the view of a task, and a page of its log, for replies between nodes. Each <c>Then</c> adds a field that is only sent to nodes
+/// of that language level or higher.
+/// </summary>
 internal static class TaskViewCodec
 {
     private static readonly WireForm<AttemptView> AttemptForm = new(
@@ -57,13 +60,16 @@ internal static class TaskViewCodec
 
     public static TaskView Read(ref MessagePackReader reader) => Form.Read(ref reader);
 
-    /// <summary>A task as a fingerprint has it. Nodes of all releases compare those, so it never gets another field.</summary>
+    /// <summary>
+    /// Writes a task as input for a view's fingerprint. Nodes of all releases compare fingerprints, so this encoding must never gain a
+    /// field.
+    /// </summary>
     public static void WriteForFingerprint(ref MessagePackWriter writer, TaskView task) =>
         Write(ref writer, task.Attempts.Count == 0 ? task : task with { Attempts = [] }, TaskFlow.Level);
 
     private static void WriteFields(ref MessagePackWriter writer, TaskView task)
     {
-        // Without a code no message is told, as in the first release: views of one task have the same bytes.
+        // A failure without a code is written without its message, as in the first release, so that equal views have equal bytes.
         var told = task.Failure is { Code.Length: > 0 } ? task.Failure : null;
         writer.Write(task.Id);
         writer.Write(task.Tool);

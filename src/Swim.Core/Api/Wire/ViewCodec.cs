@@ -6,7 +6,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>The bytes of a get and of its answer. What language level 2 added to a view stands in envelopes around it.</summary>
+/// <summary>
+/// Encodes <c>GetCommand</c> and its reply, a workflow's view, for messages between nodes. The fields that language level 2 added are
+/// carried in envelopes around the original view, which are only used for nodes that can read them.
+/// </summary>
 internal static class ViewCodec
 {
     public static WireForm<GetCommand> Get => GetForm(takesChanges: false);
@@ -17,7 +20,7 @@ internal static class ViewCodec
 
     public static WireForm<Shown> Changes => ShownForm(isChanges: true).OnlyIf(0, static shown => shown.IsChanges);
 
-    /// <summary>The envelope that says who submitted and who cancelled.</summary>
+    /// <summary>The envelope with the names of the users who submitted and cancelled the workflow.</summary>
     public static WireForm<Shown> WithNames(WireForm<Reply>.Writing writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
         3,
         (ref to, shown, level) =>
@@ -29,7 +32,7 @@ internal static class ViewCodec
         (ref from) => Named(from.ReadText(), from.ReadText(), readInner(ref from)))
         .OnlyIf(Principal.Level, static shown => shown.View is not { SubmittedBy: "", CancelledBy: "" });
 
-    /// <summary>The envelope that has labels, pause and parent.</summary>
+    /// <summary>The envelope with the workflow's <c>RunFacts</c>, such as its labels, pause and parent.</summary>
     public static WireForm<Shown> WithFacts(WireForm<Reply>.Writing writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
         2,
         (ref to, shown, level) =>
@@ -40,7 +43,7 @@ internal static class ViewCodec
         (ref from) => With(FactsCodec.Read(ref from), readInner(ref from)))
         .OnlyIf(TaskFlow.Level, static shown => shown.View.Facts is not null);
 
-    /// <summary>What stands before the tasks of a view.</summary>
+    /// <summary>Writes the fields that precede the tasks of a view.</summary>
     public static void WriteHead(ref MessagePackWriter writer, WorkflowView view)
     {
         writer.WriteIdFields(view.Id);
@@ -50,7 +53,7 @@ internal static class ViewCodec
         writer.WriteArrayHeader(view.Tasks.Count);
     }
 
-    /// <summary>What stands behind them.</summary>
+    /// <summary>Writes the fields that follow the tasks of a view.</summary>
     public static void WriteRest(ref MessagePackWriter writer, WorkflowView view, int level)
     {
         writer.Write(view.Output.Span);

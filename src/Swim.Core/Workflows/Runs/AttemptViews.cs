@@ -5,13 +5,19 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs;
 
-/// <summary>Shows the attempts of a task that gave no result, from its cells.</summary>
+/// <summary>
+/// Builds the API's view of a task's past attempts that ended without a result, such as failed, lost and cancelled attempts. The views are
+/// read from the workflow's cells (its replicated values).
+/// </summary>
 internal static class AttemptViews
 {
-    // What an attempt takes beside its texts.
+    // The estimated size of a view, excluding its message and its program output.
     private const int OwnBytes = 64;
 
-    /// <summary>Those of a task, the newest first, as many as fit into what is <paramref name="left"/>.</summary>
+    /// <summary>
+    /// Returns a task's attempts, newest first, as long as they fit into <paramref name="left"/>. Their size is subtracted from that
+    /// budget.
+    /// </summary>
     public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, int task, ref int left)
     {
         var status = cells.StatusOf(task);
@@ -28,7 +34,7 @@ internal static class AttemptViews
         return views;
     }
 
-    /// <summary>That attempt, where it is known to have given no result.</summary>
+    /// <summary>Returns the view of one attempt, or an empty list if that attempt isn't known to have ended without a result.</summary>
     public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, AttemptId attempt)
     {
         if (cells.StatusOf(attempt.Task) is not { } status) return [];
@@ -36,13 +42,15 @@ internal static class AttemptViews
         return [.. Keys(cells, attempt.Task).Where(key => key.B == wanted.B).Take(1).Select(key => Of(cells, key, status))];
     }
 
+    // The subkey identifies the attempt: A is the task, B is the generation (high half) and attempt number (low half), and C is the
+    // executor.
     private static IEnumerable<Subkey> Keys(WorkflowCells cells, int task) => cells.OfTask(CellKind.AttemptEnd, task)
         .Concat(cells.OfTask(CellKind.OutputTail, task))
         .Select(static cell => cell.Key.Subkey)
         .Distinct()
         .OrderDescending();
 
-    // Of one that was cancelled only the status of its task says so.
+    // A cancelled attempt has no `AttemptEnd` cell, so its error is taken from the task's status.
     private static AttemptView Of(WorkflowCells cells, Subkey key, TaskStatus status)
     {
         var (generation, attempt) = ((int)(key.B >> 32), (int)(uint)key.B);

@@ -9,8 +9,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// What follows from the cells of one workflow: where its tasks stand, its merge report, and what lists show of it. Made when somebody
-/// asks, kept beside the cells, and changed with them.
+/// Caches everything that is derived from the cells (replicated values) of one workflow: the task states, the merge report and the summary
+/// for lists. Each part is computed on first use, and is updated or invalidated when a cell changes. To save memory, the task states of a
+/// finished workflow or a waiting job are dropped, and derived again on demand.
 /// </summary>
 internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
 {
@@ -18,45 +19,53 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     private RunState? _state;
     private MergeReport? _merges;
     private RunSummary? _summary;
+
+    // Non-null while the workflow is a waiting job that hasn't changed since its task states were dropped.
     private RestingJob? _job;
+
+    // The time that belongs to the idle job's activity, such as the end of its delay, in Unix milliseconds.
     private long _dueMs;
+
+    // True if the planner has examined the workflow since its last change.
     private bool _isReviewed;
 
-    /// <summary>Whose run it is.</summary>
+    /// <summary>The cells from which everything here is derived.</summary>
     public WorkflowCells Cells => cells;
 
-    /// <summary>When it was submitted, as the table has it.</summary>
+    /// <summary>The submission timestamp under which the <c>RunTable</c> has indexed the workflow.</summary>
     public HlcTimestamp Created { get; set; }
 
-    /// <summary>True while the table has it to look at.</summary>
+    /// <summary>True while the run is queued for the <c>RunTable</c> to update its indexes.</summary>
     public bool IsMoved { get; set; }
 
-    /// <summary>True once the cells are held here no longer.</summary>
+    /// <summary>True once the workflow's cells have been removed from this node's memory.</summary>
     public bool IsGone { get; private set; }
 
-    /// <summary>True while the states of its tasks are in memory.</summary>
+    /// <summary>True while the task states are in memory.</summary>
     public bool IsAwake => _state is not null;
 
-    /// <summary>True for a job that waits, and whose states were dropped since its last change.</summary>
+    /// <summary>True for a waiting job whose task states were dropped, and that hasn't changed since.</summary>
     public bool IsRestingJob => _job is not null;
 
-    /// <summary>True for such a job if this node's planner has its timer or its place in the queue.</summary>
+    /// <summary>
+    /// True for an idle job that this node's planner has already planned, so that the job has a timer or is in the ready queue.
+    /// </summary>
     public bool IsPlanned => _job is not null && _isReviewed && _state?.IsTouched != true;
 
-    /// <summary>The sets and counts of the table that have it.</summary>
+    /// <summary>The indexes and counts of the <c>RunTable</c> that currently include this run.</summary>
     public RunSets Sets { get; set; }
 
-    /// <summary>True for a resting job that cannot start until after that time.</summary>
+    /// <summary>Returns true for an idle job that can't start until after the given time.</summary>
     public bool IsDueAfter(long unixMs) => _job is { Activity: RunActivity.Scheduled or RunActivity.Retrying } && _dueMs > unixMs;
 
-    /// <summary>Has the planner look at all of it, without making its states now.</summary>
+    /// <summary>Marks all tasks for replanning, without deriving their states now.</summary>
     public void TouchAll()
     {
         _state?.TouchAll();
         if (_job is not null) _isReviewed = false;
     }
 
-    /// <summary>Where every task stands. Null until a definition that can be read arrived.</summary>
+    /// <summary>The state of every task, which is derived on first use. Null until a readable definition has arrived.</summary>
     public RunState? State
     {
         get
@@ -72,10 +81,13 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         }
     }
 
-    /// <summary>What lists show of it. Null until a definition that can be read arrived.</summary>
+    /// <summary>The summary that lists show. Null until a readable definition has arrived.</summary>
     public RunSummary? Summary => _summary ??= State is { } state ? RunSummary.Of(cells, state) : null;
 
-    /// <summary>The failure that came first, inside the child where a child has failed. Null unless it has ended with one.</summary>
+    /// <summary>
+    /// The workflow's first failure. If a child workflow caused it, this is the failure inside that child. Null unless the workflow has
+    /// finished with a failure.
+    /// </summary>
     public RunFailure? Failure => Summary?.Failure switch
     {
         { Child: { } id } own when cells.Home?.Find(id) is { } child && child.Lineage?.Parent == cells.Id && !Kinship.IsTooDeep(child)
@@ -84,7 +96,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         var own => own?.Shown,
     };
 
-    /// <summary>What it waits for. Null unless it is open.</summary>
+    /// <summary>The work that the workflow is waiting for. Null unless the workflow is open.</summary>
     public OpenWork? Work
     {
         get
@@ -96,7 +108,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         }
     }
 
-    /// <summary>What its own tasks are doing. Null unless it is open.</summary>
+    /// <summary>The activity of the workflow's own tasks, excluding its children. Null unless the workflow is open.</summary>
     public OwnActivity? Activity
     {
         get
@@ -108,31 +120,32 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         }
     }
 
-    /// <summary>True while a task has not ended. Of one that rests its summary tells.</summary>
+    /// <summary>True until the workflow has finished. The summary provides the answer, so dropped task states stay dropped.</summary>
     public bool IsOpen => Summary is { } run && !run.Outcome.IsTerminal();
 
     /// <summary>
-    /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait, a loop or a retry ends.
+    /// True if the planner must examine the workflow even though it may have finished. A merge may have changed the outcome of a child, a
+    /// wait, a loop or a retry, or a failure may still have to be reported.
     /// </summary>
     public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasVerdicts
         || (State is { } run && ((cells.Lineage is not null && (!MergeReports.IsPlain(cells) || Forks.IsUnreported(cells)))
                 || HasLostRound(run)
             || FailureReports.IsOwed(cells, run))));
 
-    /// <summary>A planner has seen it as it is.</summary>
+    /// <summary>Records that the planner has examined the workflow in its current state.</summary>
     public void NoteReviewed()
     {
         _isReviewed = true;
         _table?.Note(this);
     }
 
-    /// <summary>The merge report; null where there is nothing to tell.</summary>
+    /// <summary>The merge report, or null if there is nothing to report.</summary>
     public MergeReport? Merges
     {
         get
         {
             if (Report is not { } report) return null;
-            // A rival may come without a change here.
+            // This part isn't cached, because another workflow with the same key can arrive without changing this workflow's cells.
             if (cells is { IsReplaced: false, SupersededBy: { } holder }) report = MergeReports.Yielded(report, cells, holder);
             return report.IsEmpty ? null : report;
         }
@@ -147,10 +160,12 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         }
     }
 
-    /// <summary>What was derived of the workflow, to which <paramref name="cells"/> belong.</summary>
+    /// <summary>Returns the derived state that is attached to <paramref name="cells"/>, and creates it if there is none.</summary>
     public static DerivedRun Of(WorkflowCells cells) => (DerivedRun)(cells.Follower ??= new DerivedRun(cells));
 
-    /// <summary>From now on it tells the table of its changes. One that thaws has cells already.</summary>
+    /// <summary>
+    /// Starts reporting changes to the table. A workflow that is being unarchived already has cells, so it is indexed immediately.
+    /// </summary>
     public void Join(RunTable table)
     {
         _table = table;
@@ -159,19 +174,24 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         table.Note(this);
     }
 
-    /// <summary>Nobody follows it any more.</summary>
+    /// <summary>Drops the cached task views after the last client has stopped watching the workflow.</summary>
     public void StopShowing() => _state?.Shown = null;
 
-    /// <summary>It has ended: all but what lists show is dropped, and made again when somebody asks.</summary>
+    /// <summary>
+    /// Frees the memory of a finished workflow. The summary and the merge report are kept, and the rest is derived again on demand.
+    /// </summary>
     public void Rest()
     {
         if (Summary is null || Report is null) return;
-        // It was reopened meanwhile, or holds children back: only its memory knows whom to wake.
+        // Keep the states if the workflow was reopened meanwhile, or if it blocks children. Only its planner cache lists the children to
+        // resume.
         if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0 || _state.Memory.Held?.Count > 0)) return;
         DropStates();
     }
 
-    /// <summary>The same for a job that waits. <paramref name="share"/> returns an equal value that others have already.</summary>
+    /// <summary>
+    /// Frees the memory of a waiting job. <paramref name="share"/> interns the value that remains, so that similar jobs share one instance.
+    /// </summary>
     public void RestAsJob(Func<RestingJob, RestingJob> share)
     {
         if (_job is null && Report is not null)
@@ -199,7 +219,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         CountEffects();
         if (_job is not null) cells.Charge(-_job.HeldBytes);
         (_summary, _job, _isReviewed) = (null, null, false);
-        // The parent shows how far its child is.
+        // The parent's task view includes the progress of this child, so that view is now outdated.
         if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
         if (cells.Lineage is { BeginsSaga: true } called && cells.Home?.Find(called.Root) is { } root) Of(root).OnCellOfChild();
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
@@ -216,7 +236,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
 
     private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);
 
-    // The summary of a success counts the stray effects of child methods, whose journals may be replicated after it.
+    // The summary of a successful run counts the stray effects of its child methods, whose journals may be replicated later than the run.
     private void OnCellOfChild()
     {
         if (_summary?.Outcome != WorkflowState.Succeeded) return;
@@ -231,6 +251,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         cells.Rest();
     }
 
+    // Updates the memory that is charged to the workflow for its compensation state and its journal.
     private void CountEffects()
     {
         if (_state is null) return;
@@ -239,6 +260,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         _state.EffectBytes = bytes;
     }
 
+    // Returns true if the workflow has a failure and an `until` task that hasn't succeeded. A merge may have hidden a round in which that
+    // task succeeded.
     private bool HasLostRound(RunState run) => run.Rules.Elements.All.Failed > 0
         && run.Definition.Tasks.Any(task => task.Flow.Until is not null && run[task.Index] != TaskState.Succeeded);
 }

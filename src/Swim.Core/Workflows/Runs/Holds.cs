@@ -4,7 +4,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
-/// <summary>Why a ready task may not start. If several reasons apply, the planner acts on the first in this list.</summary>
+/// <summary>The reason why a ready task may not start. If several reasons apply, the planner acts on the first one in this list.</summary>
 internal enum HoldReason
 {
     None,
@@ -16,9 +16,15 @@ internal enum HoldReason
     PoolPaused,
 }
 
+/// <summary>
+/// Finds the reasons for blocking a ready task that follow from a workflow's cells alone. The planner, <c>swim explain</c> and the
+/// dashboard share this logic, so that they agree.
+/// </summary>
 internal static class Holds
 {
-    /// <summary>Returns the hold that every owner derives from the cells, for one task or for the workflow as a whole.</summary>
+    /// <summary>
+    /// Returns the reason that blocks one task, or the workflow as a whole if no task is given. Every owner derives the same reason.
+    /// </summary>
     public static HoldReason Of(WorkflowCells cells, TaskDefinition? task = null)
     {
         if (cells.HasReusableKey && (task is null || StartWatch.DoesWork(task)) && cells.Predecessor is not null)

@@ -4,10 +4,12 @@ using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Runs;
 
-/// <summary>Shows the log of an attempt from its cells.</summary>
+/// <summary>Serves <c>LogsCommand</c> by assembling an attempt's log from the log pages in the workflow's cells.</summary>
 internal static class LogViews
 {
-    /// <summary>The answer to a command about a workflow whose definition has arrived.</summary>
+    /// <summary>
+    /// Returns the requested attempt's log entries, or a rejection if the task isn't found. The workflow's definition must have arrived.
+    /// </summary>
     public static Reply Of(WorkflowCells top, LogsCommand command)
     {
         var search = new TaskSearch(top, command.Task);
@@ -19,7 +21,7 @@ internal static class LogViews
         return new LogsShown(view with { DependsOn = [], Attempts = AttemptViews.Of(cells, attempt) }, attempt.Attempt, entries, next);
     }
 
-    // Pages that both sides of a network partition wrote may overlap.
+    // Pages that were written on both sides of a network partition may overlap, so entries before `next` are skipped.
     private static (List<LogEntry> Entries, long Next) Read(WorkflowCells cells, AttemptId attempt, long from)
     {
         var (entries, next) = (new List<LogEntry>(), 0L);

@@ -6,10 +6,13 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
-/// <content>Ends that lost to a later generation which nobody asked for: another round, or the correction of a control task.</content>
+/// <content>
+/// The part of the merge report that covers outcomes which lost to a later generation of their task. Only automatic generations count here:
+/// another round of <c>until</c>, or the planner's correction of a control task.
+/// </content>
 internal static partial class MergeReports
 {
-    /// <summary>The code under which a skip is reported.</summary>
+    /// <summary>The error code under which a skipped task appears in the report.</summary>
     public const string Skipped = "SKIPPED";
 
     private static bool IsSkip(TaskRun run) => run is { Attempt: 0, ErrorCode: Skipped };
@@ -24,6 +27,7 @@ internal static partial class MergeReports
         .Where(task => Generations.MayRiseUnasked(task) && run[task.Index].IsTerminal())
         .Select(task => Outranked(cells, run, task.Index)).OfType<TaskMerge>();
 
+    // Returns the task's current outcome together with the different outcomes of earlier generations, or null if there are none.
     private static TaskMerge? Outranked(WorkflowCells cells, RunState run, int task)
     {
         if (cells.StatusOf(task) is not { Generation: > 0 } status) return null;
@@ -37,7 +41,8 @@ internal static partial class MergeReports
         return told.Count < 2 ? null : new(run.Definition.Tasks[task].Id, status.Generation, WinReason.Rank, IsSameResult(told), told);
     }
 
-    // The last generation that a retry by hand or 'on_winner_change' has opened. The history or the list of consumers tells of that.
+    // Returns the last generation that a manual retry or `on_winner_change` started. Earlier outcomes are left out here, because the
+    // history or the report's list of consumers already covers them.
     private static int LastAsked(WorkflowCells cells, RunState run, int task) => cells.OfTask(CellKind.Inputs, task)
         .Where(_ => run.Comparisons is not null).Select(cell => Consumer(cells, run, cell)?.Generation + 1 ?? 0)
         .Append(Generations.LastRetry(cells, task)).Max();

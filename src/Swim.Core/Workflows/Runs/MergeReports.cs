@@ -6,15 +6,20 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
-/// <summary>Makes the merge report of a workflow from its cells.</summary>
+/// <summary>
+/// Derives a workflow's merge report from its cells. Both sides of a network partition may run the same task, and only one outcome wins
+/// when they merge. The report lists the tasks that ran more than once, and the attempts (consumers) that used a result which then lost.
+/// </summary>
 internal static partial class MergeReports
 {
     private static readonly MergeReport None = new([], [], null, 0, 0, 0);
 
-    // It says the same, but any further cell may change it.
+    // This report is empty too, but it is a separate instance because any further cell may change it. `StaysEmpty` compares by reference.
     private static readonly MergeReport OnlyRetries = None with { };
 
-    /// <summary>The report; <see cref="MergeReport.IsEmpty"/> where nothing ran twice and nobody was given what lost.</summary>
+    /// <summary>
+    /// Builds the report. It is empty (<see cref="MergeReport.IsEmpty"/>) if no task ran twice and no attempt used a replaced result.
+    /// </summary>
     public static MergeReport Of(WorkflowCells cells, RunState run)
     {
         if (IsPlain(cells) && !run.Definition.Tasks.Any(task => MayBeOutranked(cells, task))) return None;
@@ -28,8 +33,8 @@ internal static partial class MergeReports
     }
 
     /// <summary>
-    /// True where the report of before is that of a workflow in which nothing ran twice, and the cell under that key changes nothing of
-    /// that.
+    /// Returns true if the cached report found nothing that ran twice, and the changed cell can't alter that. The caller can then keep the
+    /// report.
     /// </summary>
     public static bool StaysEmpty(MergeReport? before, WorkflowCells cells, in CellKey key) =>
         ReferenceEquals(before, None) && key.Kind switch
@@ -41,27 +46,32 @@ internal static partial class MergeReports
             _ => true,
         };
 
-    // Without two results of a task, a failure that somebody reported and an end that did not stay, nothing was run twice and nobody was given what lost.
+    // Returns true if no task has two results, a failure reported by its executor, or a displaced outcome. In that case nothing ran twice,
+    // and no attempt used a replaced result.
     public static bool IsPlain(WorkflowCells cells)
     {
         if (cells.OfKind(CellKind.Duplicate).Any() || cells.OfKind(CellKind.Displaced).Any() || cells.OfKind(CellKind.AttemptEnd).Any(static cell => !CellPayloads.AttemptEnd(cell).Lost)) return false;
         return !cells.HasTaskWithTwoResults;
     }
 
-    /// <summary>The report with the workflow to which it lost its key: when it was cancelled for that, or, where it had ended, when it was submitted.</summary>
+    /// <summary>
+    /// Adds the workflow that took over this workflow's idempotency key. The time of that event is the cancellation, or the submission if
+    /// this workflow had already finished.
+    /// </summary>
     public static MergeReport Yielded(MergeReport report, WorkflowCells cells, WorkflowId holder)
     {
         var yieldedMs = cells.Find(CellKind.Phase, default)?.Timestamp.PhysicalMs ?? cells.Created.PhysicalMs;
         return report with { SupersededBy = holder, LatestUnixMs = Math.Max(report.LatestUnixMs, yieldedMs) };
     }
 
-    // One that stood for the end of its task is told of whatever it was.
+    // One finished execution of a task. `WasTaskOutcome` is true if the execution was the task's outcome at some point. Such an execution
+    // is always reported, because a client may have seen it.
     private sealed record Run(ulong Token, TaskRun Told, bool HasStood = false)
     {
         public (bool, int, NodeId, ulong) Identity => (Told.IsSuccess, Told.Attempt, Told.Executor, Token);
     }
 
-    // All that ended, by task and generation. One run that two owners committed is one run.
+    // Collects all finished executions by task and generation. An execution that two owners stored counts once.
     private static SortedDictionary<(int Task, int Generation), List<Run>> RunsOf(WorkflowCells cells, WorkflowDefinition definition)
     {
         var runs = new SortedDictionary<(int, int), List<Run>>();
@@ -81,13 +91,14 @@ internal static partial class MergeReports
             if (entry is not { } found || cell.Key.Subkey.A >= (ulong)definition.Tasks.Count) return;
             var place = ((int)cell.Key.Subkey.A, found.Generation);
             if (!runs.TryGetValue(place, out var of)) runs[place] = of = [];
-            // So is one whose worker reported it through two nodes.
+            // A success that a worker reported through two nodes also counts once.
             var mayRepeat = definition.Tasks[place.Item1].Need.IsForWorker && found.Run.Told.IsSuccess;
             if (!mayRepeat || !of.Exists(run => run.Token == found.Run.Token && run.Told.ResultHash == found.Run.Told.ResultHash))
                 of.Add(found.Run with { Told = WithHome(cells, place.Item1, found.Generation, found.Run.Told) });
         }
     }
 
+    // Adds the task's home node, if another node took the attempt from it.
     private static TaskRun WithHome(WorkflowCells cells, int task, int generation, TaskRun run) =>
         run with { StolenFrom = Steals.From(cells, task, generation, run.Attempt, run.Executor) };
 
@@ -118,7 +129,7 @@ internal static partial class MergeReports
         return (generation, new Run(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), value.CommittedBy, value.Timestamp, false, 0, value.ErrorCode), true));
     }
 
-    // What took its place, where that is no success: those are in the cells of results.
+    // Returns the failure or cancellation that replaced a displaced outcome. A success needs no entry here, because it has a result cell.
     private static (int, Run)? StandingOf(WorkflowCells cells, Cell displaced) =>
         cells.StatusOf((int)displaced.Key.Subkey.A) is { Rank: 1 } status && status.Generation == Attempt(displaced).Generation
             ? (status.Generation, new Run(0, FailureOf(status), true))
@@ -127,12 +138,14 @@ internal static partial class MergeReports
     private static TaskRun FailureOf(TaskStatus status) =>
         new(status.Attempt, status.Detail.Executor, status.Node, status.Timestamp, false, 0, status.Detail.Failure.Code);
 
+    /// <summary>Unpacks the generation and the attempt number from a cell's subkey.</summary>
     private static (int Generation, int Attempt) Attempt(Cell cell) => ((int)(cell.Key.Subkey.B >> 32), (int)(uint)cell.Key.Subkey.B);
 
+    // Orders the executions of one generation with the winner first. Returns null if fewer than two are worth reporting.
     private static TaskMerge? Merge(string task, int generation, List<Run> all)
     {
-        // One attempt may have stood with two ends: it failed on one side, and was cancelled on the other.
-        // Or with two results: each side met a wait with another event.
+        // One attempt can have two outcomes, if it failed on one side of a partition and was cancelled on the other. It can also have two
+        // results, if each side completed a wait with a different event.
         var stood = all.Where(static run => run.HasStood).Select(static run => run.Identity).ToHashSet();
         var runs = all.Where(run => run.HasStood || !stood.Contains(run.Identity))
             .OrderBy(static run => run.Told.IsSuccess ? 0 : IsSkip(run.Told) ? 2 : 1).ThenBy(static run => run.Told.Timestamp)
@@ -146,7 +159,8 @@ internal static partial class MergeReports
     private static bool IsSameResult(List<TaskRun> told) =>
         told.Where(static run => run.IsSuccess).Select(static run => run.ResultHash).Distinct().Count() <= 1;
 
-    // Failures before the attempt that succeeded are what retries are for. One of the same attempt, or of a later one, was made elsewhere.
+    // Failures before the successful attempt are ordinary retries. A failure of the same or a later attempt must have happened on another
+    // side of a partition, and so must two failures with the same attempt number.
     private static bool IsContested(List<Run> runs, Run failure) =>
         runs.Exists(run => run != failure && (run.Told.IsSuccess ? run.Told.Attempt <= failure.Told.Attempt : run.Told.Attempt == failure.Told.Attempt));
 
@@ -158,6 +172,7 @@ internal static partial class MergeReports
         _ => WinReason.Attempt,
     };
 
+    // Returns the attempt that an `Inputs` cell describes if that attempt used a replaced result, and null otherwise.
     private static FedConsumer? Consumer(WorkflowCells cells, RunState run, Cell cell)
     {
         var tasks = run.Definition.Tasks;
@@ -170,6 +185,7 @@ internal static partial class MergeReports
         return new FedConsumer(task.Id, generation, attempt, value.Executor, stale, AnswerOf(cells, run, task, generation, value));
     }
 
+    // Determines how the `on_winner_change` policy has treated an attempt that used a replaced result.
     private static FlipAnswer AnswerOf(WorkflowCells cells, RunState run, TaskDefinition task, int generation, InputsValue value)
     {
         var status = cells.StatusOf(task.Index);

@@ -10,12 +10,16 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs;
 
-/// <summary>What one open workflow waits for, by its cells alone. It does not depend on the time, so it can be kept.</summary>
+/// <summary>
+/// Summarizes what one open workflow is waiting for: children, events, and tasks that are ready to run. <c>ConcernFinder</c> uses it to
+/// flag workflows that need attention in lists and overviews. It depends only on the cells and not on the time, so it can be cached until a
+/// cell changes.
+/// </summary>
 internal sealed class OpenWork
 {
     private const int AttemptsOfStuck = 3;
 
-    // Most open workflows only wait for a time, and share this.
+    // Most open workflows are only waiting for a delay, so they share this instance.
     private static readonly OpenWork Nothing = new();
 
     private List<WorkflowId>? _children;
@@ -23,33 +27,41 @@ internal sealed class OpenWork
     private Dictionary<TaskNeed, int>? _ready;
     private int _approvals;
     private bool _hasUnscheduled;
+
+    // The time of the latest status change, and the earliest time at which a task in `Ready` is due, in Unix milliseconds.
     private long _movedMs;
     private long _dueMs = long.MaxValue;
 
-    /// <summary>The children that it follows now.</summary>
+    /// <summary>The child workflows that the workflow is currently waiting for.</summary>
     public IReadOnlyList<WorkflowId> Children => _children ?? (IReadOnlyList<WorkflowId>)[];
 
-    /// <summary>The first <see cref="RunDetails.WaitsMax"/> approvals, and as many other waits.</summary>
+    /// <summary>The awaited events: the first <see cref="RunDetails.WaitsMax"/> approvals, and up to as many other waits.</summary>
     public IReadOnlyList<AwaitedEvent> Waits => _waits ?? (IReadOnlyList<AwaitedEvent>)[];
 
-    /// <summary>How many tasks were looked at to make it.</summary>
+    /// <summary>The number of tasks that were examined to build this summary.</summary>
     public int Tasks { get; private init; }
 
+    /// <summary>The number of all awaited events, including those that <c>Waits</c> omits.</summary>
     public int WaitCount { get; private set; }
 
     public bool AwaitsApproval { get; private set; }
 
-    /// <summary>The tasks that are ready or wait for their next attempt, by what they need; null for none.</summary>
+    /// <summary>
+    /// The number of tasks that are ready or waiting for their next attempt, grouped by what they need to run. Null if there are none.
+    /// </summary>
     public Dictionary<TaskNeed, int>? Ready => _ready;
 
-    /// <summary>From when one of those could have started, and nothing else has happened.</summary>
+    /// <summary>The time since which a task in <c>Ready</c> could have started and no status has changed.</summary>
     public long IdleSinceMs => Math.Max(_movedMs, _dueMs);
 
     public bool KeepsFailing { get; private set; }
 
-    /// <summary>True where all of <see cref="Ready"/> are scheduled for later, so that none is a backlog yet.</summary>
+    /// <summary>
+    /// Returns true if all tasks in <see cref="Ready"/> are scheduled for later, so that none of them counts as backlog yet.
+    /// </summary>
     public bool IsAllScheduled(long nowMs) => _ready is not null && !_hasUnscheduled && _dueMs > nowMs;
 
+    /// <summary>Returns true if at least three attempts of the task have ended without success, not counting snoozes.</summary>
     public static bool HasFailedOften(WorkflowCells cells, RunState run, TaskDefinition task) =>
         cells.StatusOf(task.Index) is { } status
         && status.Attempt - (run[task.Index] == TaskState.RetryWait ? 0 : 1) is >= AttemptsOfStuck and var ended
@@ -96,9 +108,11 @@ internal sealed class OpenWork
         (_waits ??= []).Add(new AwaitedEvent(path, step.Name) { NeedsApproval = isApproval, Receiver = ReceiverOf(cells) });
     }
 
+    // A child workflow that a method has called stores its own events, so a signal must be sent to that child. Null means the top-level
+    // workflow.
     private static WorkflowId? ReceiverOf(WorkflowCells cells) => cells.Mailbox is { Lineage: not null } child ? child.Id : null;
 
-    // Returns true if the wait is among those that are listed.
+    // Counts a wait, and returns true if there is still space to list it.
     private bool CountWait(bool isApproval)
     {
         AwaitsApproval |= isApproval;
@@ -112,7 +126,7 @@ internal sealed class OpenWork
         if (followed is not FollowedWait || task.Arguments["event"] is not { } written) return;
         var mark = WaitTerms.ApprovalMarkOf(task.Arguments);
         var isApproval = mark ?? AwaitedEvent.IsApproval(ValueTemplate.TextOf(written));
-        // A name may be an expression, and a loop may have 100,000 of them.
+        // Only listed waits have their name resolved, because a name may be an expression and a loop may have 100,000 waits.
         if (!CountWait(isApproval) || Events.NameOf(cells, task, status) is not { } name) return;
         var wait = new AwaitedEvent(cells.PathOf(task.Index), name)
         {

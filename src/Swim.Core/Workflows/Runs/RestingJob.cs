@@ -7,18 +7,21 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// What lists and counts need of a job that only waits, so that its states can be dropped. It has no time, so the jobs of a handler share
-/// one. Design: docs/internals/state.md.
+/// The little that lists and counts need to know about a waiting job, so that the job's task states can be dropped from memory. It holds no
+/// timestamps, so all similar jobs of a handler can share one instance. See docs/internals/state.md.
 /// </summary>
-/// <param name="Summary">What lists show.</param>
-/// <param name="Activity">What it waits for.</param>
-/// <param name="Need">What its task needs. It is null while the task is not ready.</param>
-/// <param name="KeepsFailing">As <see cref="OpenWork.KeepsFailing"/>.</param>
+/// <param name="Summary">The summary that lists show.</param>
+/// <param name="Activity">What the job is waiting for.</param>
+/// <param name="Need">The tool and capabilities that the job's task needs, or null while the task isn't ready.</param>
+/// <param name="KeepsFailing">The same as <see cref="OpenWork.KeepsFailing"/>.</param>
 internal sealed record RestingJob(RunSummary Summary, RunActivity Activity, TaskNeed? Need, bool KeepsFailing)
 {
     public bool HasLimits { get; private init; }
 
-    /// <summary>Its place in the lines of its limits counts on every owner and before it is due, so that there is room for it then.</summary>
+    /// <summary>
+    /// The memory that is charged for one such job. A job's entry in the queues of its concurrency and rate limits is charged on every
+    /// owner, even before the job is due, so that the memory is available by then.
+    /// </summary>
     public long HeldBytes => (HasLimits ? HeldMemory.OfPassage : 0)
         + (Summary.Facts?.Labels.Sum(static label => HeldMemory.OfSummaryLabel + (sizeof(char) * label.Length)) ?? 0);
 
@@ -32,9 +35,10 @@ internal sealed record RestingJob(RunSummary Summary, RunActivity Activity, Task
         && run.LastArgumentBytes < MemoryShares.LargeValueBytes
         && (!run.Definition.IsDelayed || IsPlainDelay(run.Definition.Tasks));
 
-    /// <summary>Returns it with the time of its activity.</summary>
+    /// <summary>Returns the idle form of the job, and separately the time that belongs to its activity.</summary>
     public static (RestingJob Job, long DueMs) Of(WorkflowCells cells, RunState run, RunSummary summary)
     {
+        // In a delayed job, task 0 is the delay and task 1 does the work.
         var task = run.Definition.Tasks[run[0].IsTerminal() ? 1 : 0];
         var (activity, dueMs) = OwnActivity.OfTask(cells, run, task);
         var need = !task.IsControl && run.IsReadyByOwnCells(task) ? task.Need : null;

@@ -1,20 +1,20 @@
 namespace Swim.Core.Runs;
 
-/// <summary>What the <see cref="RunTable"/> has found a run to be when it last looked.</summary>
+/// <summary>The indexes and counts of the <see cref="RunTable"/> that include a run, as of the table's last update of that run.</summary>
 [Flags]
 internal enum RunSets : byte
 {
     None = 0,
 
-    /// <summary>It is open, or its end has to be reviewed.</summary>
+    /// <summary>The run is open, or the planner still has to review its outcome.</summary>
     MayHaveWork = 1,
 
-    /// <summary>It has not ended.</summary>
+    /// <summary>The run hasn't finished.</summary>
     Running = 2,
 
-    /// <summary>It is an open run of a workflow method.</summary>
+    /// <summary>The run is an open run of a workflow method.</summary>
     Method = 4,
 
-    /// <summary>An executor may be running a task of it.</summary>
+    /// <summary>An executor may be running one of the run's tasks.</summary>
     HasAttempts = 8,
 }

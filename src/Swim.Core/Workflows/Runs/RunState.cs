@@ -13,10 +13,31 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// Where every task of a workflow stands, derived from the winning cells: SKIPPED and the outcome are never written, so two
-/// replicas with equal cells show the same. Follows the cells one by one: a change costs a look at its task and at those that depend
-/// on it, however many tasks there are. Remembers which tasks moved since the planner last asked.
+/// The state of every task in a workflow, derived from the workflow's cells (its replicated values). Skipped tasks and the workflow's
+/// outcome are never stored, so replicas with equal cells always agree on them. The state is updated incrementally: a changed cell costs
+/// time only for its task and that task's dependents. It also records which tasks the planner has to examine.
 /// </summary>
+/// <remarks>
+/// A changed cell is processed in these steps:
+/// <list type="number">
+/// <item><c>DerivedRun.OnCell</c> passes the cell's key to <c>RunState.OnCell</c>, which invalidates the cached views.</item>
+/// <item><c>RunState.OnTaskChanged</c> pushes the affected task onto a work stack.</item>
+/// <item><c>RunState.DeriveQueued</c> pops each task, and <c>RunState.DeriveTask</c> computes its state from its winning status. For a task
+/// that hasn't started, <c>StartRules.Evaluate</c> decides whether it waits, may start or is skipped.</item>
+/// <item><c>StartRules.Set</c> updates the counts of the task's dependents, and pushes those whose start rule may now give another result.
+/// Step 3 repeats until the stack is empty.</item>
+/// <item><c>RunState.SetState</c> stores each new state. The task is marked as touched, which means that the planner must examine
+/// it.</item>
+/// <item>At the end of the turn, <c>Planner.Plan</c> collects the touched tasks with <c>RunState.TakeTouched</c>.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>The states depend only on the cells, and not on the order in which the cells arrived.</item>
+/// <item>The counts by state add up to the number of tasks.</item>
+/// <item>The work stack is empty between two cells, so the planner never sees a partial update.</item>
+/// <item>A task counts as succeeded only once its whole result is on this node. Until then, it counts as running.</item>
+/// </list>
+/// </remarks>
 public sealed class RunState
 {
     private static readonly int StateCount = (int)Enum.GetValues<TaskState>().Max() + 1;
@@ -27,15 +48,18 @@ public sealed class RunState
 
     private readonly int[] _counts = new int[StateCount];
     private readonly Stack<int> _toDerive = [];
+
+    // The tasks that the planner must examine, possibly with duplicates. Null if there are none.
     private List<int>? _touched;
     private bool _isAllTouched = true;
     private RunMemory? _memory;
     private StartWatch? _start;
 
-    // Each handler asks for it. Null until one does, and after a change of another task.
+    // Caches the first failed task, which every `on_failure` and `finally` task needs. Null until it is requested, and after a main task
+    // changes.
     private int? _firstFailed;
 
-    // Tasks whose result lacks a chunk, by the hash that names its chunks.
+    // The succeeded tasks whose result is still missing a chunk, by the hash that identifies the result's chunks.
     private Dictionary<ulong, SortedSet<int>>? _lackingChunks;
 
     private RunState(WorkflowCells cells, WorkflowDefinition definition)
@@ -50,66 +74,75 @@ public sealed class RunState
         Rules = new StartRules(cells, definition, _dependents, Review) { Effects = Effects };
     }
 
-    /// <summary>What runs.</summary>
+    /// <summary>The workflow's definition.</summary>
     public WorkflowDefinition Definition { get; }
 
-    /// <summary>The written phase.</summary>
+    /// <summary>The stored phase of the workflow, such as active or cancelling.</summary>
     public WorkflowPhase Phase => _cells.Phase;
 
-    /// <summary>Which tasks may start. A task without a rule of its own needs the success of all that it depends on.</summary>
+    /// <summary>Decides which tasks may start. By default, a task needs all of its dependencies to succeed.</summary>
     internal StartRules Rules { get; }
 
-    /// <summary>Of a top-level workflow that uses <c>compensate</c>: what it owes. Else null.</summary>
+    /// <summary>The compensation state of a top-level workflow that uses <c>compensate</c>. Null for any other workflow.</summary>
     internal EffectBook? Effects { get; }
 
-    /// <summary>It is null unless this is the run of a workflow method.</summary>
+    /// <summary>The journal state. Null unless this is the run of a workflow method.</summary>
     internal MethodRun? Method { get; }
 
-    /// <summary>True once the tasks outside the handlers have ended, and not all well.</summary>
+    /// <summary>
+    /// True once all main tasks have finished, and at least one has failed. The main tasks are those outside <c>on_failure</c> and
+    /// <c>finally</c>.
+    /// </summary>
     internal bool HasFailed => Rules is { HasMainEnded: true, Main.Failed: > 0 };
 
-    /// <summary>What its planner has in memory; made when it is needed.</summary>
+    /// <summary>The planner's cache for this run, which is created on first use.</summary>
     internal RunMemory Memory => _memory ??= new RunMemory();
 
     internal bool HasMemory => _memory is not null;
 
-    /// <summary>Whether it has started. Only workflows that share their key with another are asked.</summary>
+    /// <summary>
+    /// Tracks whether the workflow has started its work. It is only needed for workflows that share their job key with another.
+    /// </summary>
     internal StartWatch Start => _start ??= new StartWatch(_cells, Definition);
 
-    /// <summary>True where the planner has tasks to look at.</summary>
+    /// <summary>True if the planner has tasks to examine.</summary>
     internal bool IsTouched => _isAllTouched || _touched is not null;
 
-    /// <summary>True where a cancel or a timeout has ended a task.</summary>
+    /// <summary>True if a cancellation or a timeout has cancelled at least one task.</summary>
     internal bool IsCutShort => _cells.Cause is not (StopCause.None or StopCause.NotNeeded) && CountOf(TaskState.Cancelled) > 0;
 
-    /// <summary>Which tasks may have been given what no longer wins; null where nobody answers that.</summary>
+    /// <summary>
+    /// The tasks that may have used a replaced result. Null if the workflow's <c>on_winner_change</c> policy accepts such results.
+    /// </summary>
     internal Comparisons? Comparisons { get; }
 
-    /// <summary>What those who follow it were shown; null while nobody does.</summary>
+    /// <summary>The task views that were last sent to watching clients. Null while no client is watching.</summary>
     internal ShownTasks? Shown { get; set; }
 
-    /// <summary>Its output as it was last shown, with the version of its bucket then.</summary>
+    /// <summary>The cached output of the workflow, with the version of its bucket at the time when the output was computed.</summary>
     internal (long Version, ReadOnlyMemory<byte> Json, TaskFailure? Failure)? Output { get; set; }
 
-    /// <summary>How far attempts are, by task, each with its token. Null until one has said so.</summary>
+    /// <summary>
+    /// The latest progress report of each task, with the token of the attempt that sent it. Null until an attempt reports progress.
+    /// </summary>
     internal Dictionary<int, (ulong Token, TaskProgress Progress)>? Progress { get; set; }
 
-    /// <summary>The size of the arguments that its planner has made last.</summary>
+    /// <summary>The size in bytes of the arguments that the planner last built for a task.</summary>
     internal int LastArgumentBytes { get; set; }
 
-    /// <summary>The size of the result that an executor has reported last.</summary>
+    /// <summary>The size in bytes of the result that an executor last reported.</summary>
     internal int LastResultBytes { get; set; }
 
-    /// <summary>The memory that is counted for its effects and its journal.</summary>
+    /// <summary>The memory that is currently charged to the workflow for <c>Effects</c> and <c>Method</c>.</summary>
     internal long EffectBytes { get; set; }
 
-    /// <summary>It is kept until the next change.</summary>
+    /// <summary>The cache for <c>DerivedRun.Work</c>. Any change of a cell clears it.</summary>
     internal OpenWork? Work { get; set; }
 
-    /// <summary>It is kept until the next change.</summary>
+    /// <summary>The cache for <c>DerivedRun.Activity</c>. Any change of a cell clears it.</summary>
     internal OwnActivity? Activity { get; set; }
 
-    /// <summary>Derives the states; the definition must have arrived. The planner has seen none of them.</summary>
+    /// <summary>Derives the states of all tasks, and marks them all as touched. The workflow's definition must have arrived.</summary>
     public static RunState Of(WorkflowCells cells, WorkflowDefinition definition)
     {
         var run = new RunState(cells, definition);
@@ -117,22 +150,24 @@ public sealed class RunState
         return run;
     }
 
-    /// <summary>Where the task stands.</summary>
+    /// <summary>The state of the task with this index.</summary>
     public TaskState this[int task] => _states[task];
 
-    /// <summary>How many tasks stand so.</summary>
+    /// <summary>Returns the number of tasks in the given state.</summary>
     public int CountOf(TaskState state) => _counts[(int)state];
 
-    /// <summary>How many tasks have ended.</summary>
+    /// <summary>The number of tasks that have finished, including skipped tasks.</summary>
     public int EndedCount => CountOf(TaskState.Succeeded) + CountOf(TaskState.Failed) + CountOf(TaskState.Cancelled) + CountOf(TaskState.Skipped);
 
-    /// <summary>True when its dependencies and the loops around it let it start.</summary>
+    /// <summary>Returns true if the task's dependencies and the loops around it allow it to start.</summary>
     public bool IsReady(TaskDefinition task) => IsReadyByOwnCells(task) && !IsHeldByOuterLoop(task);
 
-    /// <summary>True while the retried element that it lies in waits for a place.</summary>
+    /// <summary>
+    /// Returns true while the task belongs to a retried loop element that is waiting for the loop's <c>max_concurrency</c>.
+    /// </summary>
     internal bool IsHeldByOuterLoop(TaskDefinition task) => RetriedElements.HolderOf(_cells, task.Index) is not null;
 
-    /// <summary>True when nothing in its own workflow keeps it from starting.</summary>
+    /// <summary>Returns true if nothing in the task's own workflow prevents it from starting.</summary>
     internal bool IsReadyByOwnCells(TaskDefinition task)
     {
         if (_cells.AwaitsParent && task.Flow.Section == Section.Tasks) return false;
@@ -141,7 +176,9 @@ public sealed class RunState
         return Rules.Judge(task) == Ending.Succeeded && (HasStarted(status) || Rules.Elements.Admits(task.Index));
     }
 
-    /// <summary>The first dependency that ended without success, or null.</summary>
+    /// <summary>
+    /// Returns the task's first dependency that failed, was cancelled or was skipped because of a failure. Returns null if there is none.
+    /// </summary>
     public TaskDefinition? FailedDependency(TaskDefinition task)
     {
         foreach (var dependency in task.DependsOn)
@@ -152,7 +189,9 @@ public sealed class RunState
         return null;
     }
 
-    /// <summary>The workflow's state: its phase while a task is open, else the outcome.</summary>
+    /// <summary>
+    /// The workflow's state. It equals <c>Open</c> while a task or a compensation is unfinished, and is the final outcome afterward.
+    /// </summary>
     public WorkflowState Outcome => this switch
     {
         _ when EndedCount < _states.Length || Effects?.IsBusy == true => Open,
@@ -164,7 +203,10 @@ public sealed class RunState
         _ => Rules.Main.Succeeded > (Definition.IsDelayed ? 1 : 0) ? WorkflowState.Partial : WorkflowState.Failed,
     };
 
-    /// <summary>What the written phase makes of it while a task is open, or while an end is not to be shown yet.</summary>
+    /// <summary>
+    /// The non-final state that follows from the stored phase. Clients see it while the workflow is open, and while its outcome isn't
+    /// durable enough to show.
+    /// </summary>
     public WorkflowState Open => Phase switch
     {
         _ when Effects is { IsWholeDue: true, Debts.Busy: > 0 } => WorkflowState.RollingBack,
@@ -174,8 +216,9 @@ public sealed class RunState
     };
 
     /// <summary>
-    /// The tasks to look at: those whose state, readiness or ended attempts changed since the last call, and those touched by name;
-    /// ascending. All tasks at first, and after the phase changed.
+    /// Returns the tasks that the planner must examine, and clears that set. These are the tasks whose state, readiness or finished
+    /// attempts changed since the last call, and those passed to <c>Touch</c>, in ascending order. The first call, and the first after a
+    /// change of phase, returns all tasks in topological order.
     /// </summary>
     public IEnumerable<int> TakeTouched()
     {
@@ -187,20 +230,22 @@ public sealed class RunState
         return touched!;
     }
 
-    /// <summary>The planner has seen these states before they were dropped.</summary>
+    /// <summary>
+    /// Clears the initial mark on all tasks. It is used when dropped states are derived again, and the planner had already examined them.
+    /// </summary>
     internal void NoteSeen() => _isAllTouched = false;
 
-    /// <summary>Has the planner look at the task.</summary>
+    /// <summary>Marks a task for the planner to examine.</summary>
     public void Touch(int task)
     {
         if (_isAllTouched || task >= _states.Length || _touched?[^1] == task) return;
         (_touched ??= []).Add(task);
 
-        // Nobody takes them once another node plans the run.
+        // If another node plans the run, nothing drains this list, so duplicates are removed to bound its size.
         if (_touched.Count > 2 * _states.Length) _touched.SortOnce();
     }
 
-    /// <summary>Has the planner look at every task.</summary>
+    /// <summary>Marks every task for the planner to examine, and invalidates the planner's caches.</summary>
     public void TouchAll()
     {
         _isAllTouched = true;
@@ -209,17 +254,25 @@ public sealed class RunState
         Effects?.Changes.IsAll = true;
     }
 
-    /// <summary>True where the task is to end with its workflow. A workflow method is told instead, and ends by itself.</summary>
+    /// <summary>
+    /// Returns true if the task must stop because its workflow is being stopped. A workflow method isn't stopped: it receives the
+    /// cancellation, and finishes by itself.
+    /// </summary>
     internal bool Stops(TaskDefinition task) =>
         Phase >= WorkflowPhase.Cancelling && !task.IsReplayed && task.Flow.Section == Section.Tasks;
 
-    /// <summary>The task whose failure came first, outside the handlers; null for none.</summary>
+    /// <summary>Returns the main task that failed or was cancelled first, or null if there is none.</summary>
     internal int? FirstFailed() => Rules.Main.Failed == 0 ? null : _firstFailed ??= FirstFailed(isHandler: false);
 
-    /// <summary>The same among the handlers.</summary>
+    /// <summary>
+    /// Returns the <c>on_failure</c> or <c>finally</c> task that failed or was cancelled first, or null if there is none.
+    /// </summary>
     internal int? FirstFailedHandler() => FirstFailed(isHandler: true);
 
-    /// <summary>Says that the task's condition is false for what has won by now. After a merge, that may be another key.</summary>
+    /// <summary>
+    /// Returns the subkey of the cell that records that the task's <c>when</c> condition was false. It includes a hash of the results that
+    /// the condition reads, so the condition is evaluated again if a merge replaces one of them.
+    /// </summary>
     internal Subkey ConditionKey(TaskDefinition task)
     {
         var hash = task.Flow.Section == Section.Tasks ? 0 : (ulong)(FirstFailed() + 1 ?? 0);
@@ -227,12 +280,12 @@ public sealed class RunState
         return new Subkey((ulong)task.Index, hash);
     }
 
-    /// <summary>A cell under that key was put or taken out.</summary>
+    /// <summary>Updates the states after the cell with this key was added, replaced or removed.</summary>
     internal void OnCell(in CellKey key)
     {
         (Work, Activity) = (null, null);
 
-        // Nearly every kind has its task there.
+        // For almost every kind of cell, `Subkey.A` is the index of its task. Invalidating a view by mistake is harmless.
         if (key.Subkey.A < (ulong)_states.Length) Shown?.Forget((int)key.Subkey.A);
         if (Method?.OnCell(key) == true) Touch(Method.Task.Index);
         switch (key.Kind)
@@ -250,7 +303,8 @@ public sealed class RunState
 
     private static bool HasStarted(TaskStatus? status) => status is { State: not TaskState.Pending };
 
-    // The first claim settles the rule. But no attempt is made without a success that the task needs.
+    // Returns true if the start rule no longer applies, because the task's first claim has settled it. The exception is a task with the
+    // default rule, which makes no further attempt if a merge takes away a success that it needs.
     private bool IsDecided(TaskDefinition task, TaskStatus? status) => HasStarted(status) && (status!.IsControl
         || task.Flow.Rule != StartRule.AllSucceeded || task.Flow.Section != Section.Tasks || Definition.Group?.IsSequential == true);
 
@@ -260,7 +314,7 @@ public sealed class RunState
 
     private bool IsHandler(int task) => Definition.Tasks[task].Flow.Section != Section.Tasks;
 
-    // Another result may have won while the state stayed the same.
+    // A merge may have replaced the task's result without changing its state, which can change the `when` conditions of its dependents.
     private void ReviewConditionsOn(int task)
     {
         foreach (var dependent in _dependents.Of(task))
@@ -282,6 +336,7 @@ public sealed class RunState
         DeriveAll();
     }
 
+    // The `on_failure` and `finally` tasks wait for the rollback, so they are derived again when the rollback starts or stops.
     private void OnEffect(in CellKey key)
     {
         var wasBusy = Effects!.IsBusy;
@@ -297,7 +352,8 @@ public sealed class RunState
         foreach (var task in tasks) Follow(task);
     }
 
-    // Whoever depends on a task that moved follows, and so on down the graph. Not by recursion: chains are long.
+    // Derives the task again, then its dependents, and so on through the graph. A stack replaces recursion, because chains can be very
+    // long.
     private void Follow(int changed)
     {
         _start?.OnChanged(Definition.Tasks[changed]);
@@ -306,7 +362,8 @@ public sealed class RunState
         DeriveAll(changed);
     }
 
-    // A task that has ended is reviewed at each later end of a dependency. That is news to its dependents only if it moves.
+    // A finished task is derived again whenever another of its dependencies finishes. Its dependents are invalidated only if it really
+    // changes.
     private void DeriveAll(int? changed = null)
     {
         while (_toDerive.TryPop(out var task))
@@ -320,7 +377,7 @@ public sealed class RunState
         }
     }
 
-    // Who depends on a task that ended, or is open again, may have been given another result, or is skipped for another reason.
+    // If a task has finished or was reopened, its dependents may have used a different result, or may be skipped for a different reason.
     private void Tell(int task, bool withDependents)
     {
         Tell(task);
@@ -345,7 +402,8 @@ public sealed class RunState
     private TaskState Derive(int task)
     {
         var status = _cells.StatusOf(task);
-        // A success whose result has not arrived yet counts as under way: nobody may be shown it, or build on it, without.
+        // A success whose result hasn't arrived yet counts as running, so that no client sees it and no dependent starts without the
+        // result.
         var (state, ending) = IsWithoutResult(task, status) ? (TaskState.Running, Ending.Open) : Derive(Definition.Tasks[task], status);
         Rules.Set(task, ending);
         var resumedAt = RetriedElements.ResumedAt(_cells, task, status);
@@ -369,13 +427,15 @@ public sealed class RunState
         },
     };
 
-    // A side that timed out has cancelled all its tasks. That must not reverse an order which the other side has completed.
+    // When one side of a partition times out, it cancels all of its tasks, even those that the other side skips by a condition. Such a task
+    // counts as skipped, because a failure would roll back an order that the other side has completed.
     private bool IsPassedInSaga(TaskDefinition task) => Definition.IsInSaga
         && Rules.Judge(task) is var verdict && (verdict == Ending.Passed || (verdict == Ending.Succeeded && IsConditionFalse(task)));
 
     private bool IsConditionFalse(TaskDefinition task) => task.Flow.When is not null
         && _cells.OfTask(CellKind.ConditionFalse, task.Index).Any() && _cells.Find(CellKind.ConditionFalse, ConditionKey(task)) is not null;
 
+    // Returns true if the task has succeeded but its result is incomplete here. The task is derived again when a missing chunk arrives.
     private bool IsWithoutResult(int task, TaskStatus? status)
     {
         if (status is not { State: TaskState.Succeeded } || _cells.ResultLengthOf(task) is not null) return false;

@@ -8,21 +8,25 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
-/// <summary>What lists show of a run, and choose it by.</summary>
-/// <param name="Namespace">Where it was submitted.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Outcome">Its state.</param>
-/// <param name="Open">Its state while its end is not to be shown yet.</param>
-/// <param name="Tasks">How many tasks it has.</param>
-/// <param name="Ended">How many of them have ended.</param>
-/// <param name="Failed">How many of them failed.</param>
-/// <param name="FinishedMs">When the last one ended; 0 while one has not.</param>
+/// <summary>
+/// The facts about a run that lists display and filter by. The summary stays in memory after the run's task states have been dropped.
+/// </summary>
+/// <param name="Namespace">The namespace of the submission.</param>
+/// <param name="Name">The workflow's name.</param>
+/// <param name="Outcome">The workflow's state, which is final once the workflow has finished.</param>
+/// <param name="Open">The state to show instead while the outcome isn't durable enough to show.</param>
+/// <param name="Tasks">The number of tasks.</param>
+/// <param name="Ended">The number of finished tasks.</param>
+/// <param name="Failed">The number of failed tasks.</param>
+/// <param name="FinishedMs">
+/// The time at which the last task or compensation finished, in Unix milliseconds, or 0 while the run is open.
+/// </param>
 internal sealed record RunSummary(
     string Namespace, string Name, WorkflowState Outcome, WorkflowState Open, int Tasks, int Ended, int Failed, long FinishedMs)
 {
     public const int MessageBytesMax = 200;
 
-    /// <summary>The summary of a run as it stands now.</summary>
+    /// <summary>Builds the summary of the run's current state.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(
         cells.Submission!.Namespace, run.Definition.Name, run.Outcome, run.Open, run.Definition.Tasks.Count, run.EndedCount, run.CountOf(TaskState.Failed),
         run.Outcome.IsTerminal() ? LastEndMs(cells, run) : 0)
@@ -37,19 +41,22 @@ internal sealed record RunSummary(
 
     public RunFacts? Facts { get; private init; }
 
-    /// <summary>Null unless it has failed, as a whole or in part, through a task.</summary>
+    /// <summary>The first failed task. Null unless the workflow has failed, completely or partially, because of a task.</summary>
     public OwnFailure? Failure { get; private init; }
 
     public bool HasUndos { get; private init; }
 
-    /// <summary>True if a workflow method has succeeded, and a step that it had given up has taken effect.</summary>
+    /// <summary>True if a workflow method has succeeded, and a step that it had abandoned has taken effect anyway.</summary>
     public bool HasStrayEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Owed > 0;
 
     public bool IsHaltedByFork { get; private init; }
 
+    /// <summary>
+    /// Counts the helper tasks that the C# client added to the user's steps, such as a job's delay, and how many of them have finished.
+    /// </summary>
     public AddedCount Added { get; private init; }
 
-    /// <summary>When the delay of a job has ended. It is 0 until then, and for other workflows.</summary>
+    /// <summary>The time at which a job's delay ended, in Unix milliseconds. It is 0 until then, and for other workflows.</summary>
     public long DelayEndMs { get; init; }
 
     public static RunFacts? FactsOf(WorkflowCells cells, RunState run)
@@ -92,7 +99,7 @@ internal sealed record RunSummary(
 }
 
 /// <summary>
-/// The first failure among a run's own tasks, and the child that has caused it. The child is not looked into for a summary: at a start,
-/// that would wake all children at once.
+/// The first failure among a run's own tasks, and the child workflow that caused it, if any. A summary doesn't include the child's failure,
+/// because that would derive the states of all children at once during startup.
 /// </summary>
 internal sealed record OwnFailure(RunFailure Shown, WorkflowId? Child);

@@ -9,16 +9,17 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// The runs of all workflows that are not sealed: the newest first for lists, and those that have something to plan. Follows the cells, so
-/// that nobody has to go through all that is held. What is derived of a run that has ended, or of a job that waits, is dropped soon
-/// after.
+/// Indexes the runs of all workflows that are in memory, as opposed to archived. It orders them newest first for lists, and tracks those
+/// that may need planning, so that no caller has to scan all workflows. The indexes are updated lazily, from the runs that reported a
+/// change. The table also trims the derived state of finished runs and waiting jobs, to save memory.
 /// </summary>
 internal sealed class RunTable
 {
-    // Whoever is told of an end asks within this time.
+    // A finished run keeps its task states for this long, because a client that learns of the outcome usually reads the run within this
+    // time.
     private static readonly TimeSpan RestPeriod = TimeSpan.FromSeconds(1);
 
-    // Deriving so few tasks again costs less than the collector's copying of their states.
+    // For a run this small, deriving the states again is cheaper than having the garbage collector copy them.
     private const int FewTasksMax = 32;
 
     // Removed runs are purged from the lists once they hold this many bytes. The bound grows with the lists, which keeps the cost linear.
@@ -28,30 +29,37 @@ internal sealed class RunTable
     private const int SharedJobsMax = 1_024;
     private const int SearchedTasksMax = 1_024;
 
+    // All runs in list order.
     private readonly PagedSet<Placed> _placed = new();
     private readonly PagedSet<WorkflowId> _open = new();
     private readonly PagedSet<WorkflowId> _openMethods = new();
     private readonly PagedSet<WorkflowId> _withAttempts = new();
     private readonly HashSet<RestingJob> _sharedJobs = [];
+
+    // Trimmed runs whose submission was decoded again since the last tick.
     private readonly List<DerivedRun> _decoded = [];
+
+    // The runs that have changed since the last tick.
     private List<DerivedRun> _moved = [];
 
-    // These have changed before the last tick.
+    // The runs that changed before the last tick.
     private List<DerivedRun> _movedEarlier = [];
     private int _runningCount;
+
+    // Finished runs that still have their task states. Each trim period moves them to `_dueForTrim`, and the next period trims them.
     private List<DerivedRun> _ended = [];
     private List<DerivedRun> _resting = [];
     private long _restAt;
     private long _goneBytes;
     private bool _hasLooked;
 
-    /// <summary>How many workflows are held.</summary>
+    /// <summary>The number of workflows in the table.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The open runs of workflow methods, ascending. They may be a second out of date.</summary>
+    /// <summary>The open runs of workflow methods, in ascending order. The set may be up to a second out of date.</summary>
     public PagedSet<WorkflowId> OpenMethods => _openMethods;
 
-    /// <summary>How many have not ended.</summary>
+    /// <summary>The number of runs that haven't finished.</summary>
     public int RunningCount
     {
         get
@@ -61,7 +69,7 @@ internal sealed class RunTable
         }
     }
 
-    /// <summary>Those of which an executor may be running a task, ascending.</summary>
+    /// <summary>The runs for which an executor may be running a task, in ascending order.</summary>
     public IEnumerable<WorkflowId> WithAttempts
     {
         get
@@ -71,7 +79,7 @@ internal sealed class RunTable
         }
     }
 
-    /// <summary>A workflow is held from now on.</summary>
+    /// <summary>Adds a workflow that this node has begun to store in memory.</summary>
     public void Add(WorkflowCells cells)
     {
         DerivedRun.Of(cells).Join(this);
@@ -79,7 +87,7 @@ internal sealed class RunTable
     }
 
     /// <summary>
-    /// Those that may have something to plan, ascending: a task has not ended, or results that changed are to be answered.
+    /// The runs that may need planning, in ascending order. These are the open runs, and finished runs that a merge may have changed.
     /// </summary>
     public PagedSet<WorkflowId> Open
     {
@@ -90,24 +98,24 @@ internal sealed class RunTable
         }
     }
 
-    /// <summary>True for one of <see cref="Open"/>.</summary>
+    /// <summary>Returns true if the run is in <see cref="Open"/>.</summary>
     public bool MayHaveWork(DerivedRun run)
     {
         LookIfMoved(run);
         return run.Sets.HasFlag(RunSets.MayHaveWork);
     }
 
-    /// <summary>The runs behind a place in the order of lists.</summary>
+    /// <summary>Returns the runs that come after a position in list order, which is newest first.</summary>
     public IEnumerable<(ListPlace Place, DerivedRun Run)> After(ListPlace place) => _placed.From(new Placed(place.Created, null))
         .Select(static next => (Place: new ListPlace(next.Created, next.Run!.Cells.Id), next.Run)).SkipWhile(next => next.Place <= place);
 
-    /// <summary>Time has passed: runs that ended and were left alone since the last round rest.</summary>
+    /// <summary>Does the periodic work: updates the indexes, and trims the finished runs that haven't changed for a whole period.</summary>
     public void Tend(Now now)
     {
         foreach (var run in _decoded.Where(static run => !run.IsAwake)) run.Cells.Rest();
         _decoded.Clear();
 
-        // Most runs that others plan end within a tick, and are then derived only once.
+        // Changed runs wait for one tick. Most runs that other nodes plan finish within that time, so their states are derived only once.
         LookAt(ref _movedEarlier);
         (_moved, _movedEarlier) = (_movedEarlier, _moved);
         if (now.Ticks < _restAt) return;
@@ -118,7 +126,7 @@ internal sealed class RunTable
         (_ended, _resting) = (_resting, _ended);
     }
 
-    /// <summary>Memory is tight: runs that have ended rest at once, unless they may have something to plan.</summary>
+    /// <summary>Trims all finished runs immediately, unless they may need planning. It is called when memory is low.</summary>
     public void RestEnded()
     {
         Look();
@@ -126,13 +134,16 @@ internal sealed class RunTable
         _ended.RemoveAll(TryRest);
     }
 
-    /// <summary>Nobody waits for the run. A small one that has ended or waits rests at once, while its states are young.</summary>
+    /// <summary>
+    /// Trims a small finished run or waiting job immediately, before its states survive a garbage collection. The caller must ensure that
+    /// no command is waiting for the run.
+    /// </summary>
     public void RestIfSmall(DerivedRun run)
     {
         if (run is not { IsAwake: true, State: { Definition.Tasks.Count: <= FewTasksMax, Shown: null } state }) return;
         if (run.Cells is { Lineage: not null, IsStep: false } || state.Method?.JournalIfRead?.Steps.Count > FewTasksMax) return;
 
-        // A job that is merely queued mostly starts in a moment, so it is left to the tick.
+        // A job that is merely queued usually starts in a moment, so it is left for the tick to trim.
         if (state[0] != TaskState.Pending && RestingJob.IsPossible(run.Cells, state)) LookIfMoved(run);
         if (state.HasMemory || MayPlan(state) || run.IsToReview) return;
         File(run, RunSets.None);
@@ -140,7 +151,9 @@ internal sealed class RunTable
         run.IsMoved = false;
     }
 
-    /// <summary>The run changed, or its states are made: it is looked at before anybody asks which are open.</summary>
+    /// <summary>
+    /// Queues a run that has changed, or whose states were just derived. Queued runs are reindexed before the indexes are next read.
+    /// </summary>
     public void Note(DerivedRun run)
     {
         if (run.IsMoved || run.IsGone) return;
@@ -148,10 +161,10 @@ internal sealed class RunTable
         _moved.Add(run);
     }
 
-    /// <summary>Somebody has read the submission of a run that rests. The next tick drops it again.</summary>
+    /// <summary>Records that a reader has decoded the submission of a trimmed run. The next tick drops the decoded copy again.</summary>
     public void NoteDecoded(DerivedRun run) => _decoded.Add(run);
 
-    /// <summary>Its submission arrived, or an earlier one of the same.</summary>
+    /// <summary>Updates the run's position in list order, after its submission or an earlier copy of that submission has arrived.</summary>
     public void Place(DerivedRun run, HlcTimestamp created)
     {
         _placed.Remove(PlaceOf(run));
@@ -159,7 +172,7 @@ internal sealed class RunTable
         _placed.Put(PlaceOf(run));
     }
 
-    /// <summary>The workflow is held no longer.</summary>
+    /// <summary>Removes a workflow that is no longer in memory.</summary>
     public void Remove(DerivedRun run, long freedBytes)
     {
         Count--;
@@ -170,7 +183,8 @@ internal sealed class RunTable
         if (_goneBytes >= GoneBytesMin + (GoneBytesPerEntry * entries)) ReleaseGone();
     }
 
-    // Their memory counts as free already, and may be given to a pack long before the next round would drop them.
+    // The lists keep removed runs alive. Their memory already counts as free, and may be used to load an archive entry long before the next
+    // period would drop them.
     private void ReleaseGone()
     {
         _moved.RemoveAll(static run => run.IsGone);
@@ -204,6 +218,8 @@ internal sealed class RunTable
         foreach (var run in moved)
         {
             LookIfMoved(run);
+
+            // The first pass covers all recovered workflows. Reporting progress keeps the watchdog from mistaking it for a hang.
             if (!_hasLooked) run.Cells.NotePassed();
         }
 
@@ -224,7 +240,7 @@ internal sealed class RunTable
         if (RestingJob.IsPossible(run.Cells, state)) run.RestAsJob(Share);
         if (!state.Outcome.IsTerminal()) return;
 
-        // Nobody but this table asked for it.
+        // If the states were derived only for this update, no other reader needs them, so they are dropped immediately.
         if (wasAwake) _ended.Add(run);
         else run.Rest();
     }
@@ -246,6 +262,7 @@ internal sealed class RunTable
         }
     }
 
+    // Returns a shared instance that equals the job.
     private RestingJob Share(RestingJob job)
     {
         if (_sharedJobs.TryGetValue(job, out var known)) return known;
@@ -261,7 +278,8 @@ internal sealed class RunTable
         return MayHaveAttempts(run.Cells, state) ? sets | RunSets.HasAttempts : sets;
     }
 
-    // A wait and a child count as running too. Large runs are few, so they are not searched for those.
+    // Waits and child workflows are also in the Running state, but have no executor. Large runs are rare, so they are assumed to have
+    // attempts instead of being searched.
     private static bool MayHaveAttempts(WorkflowCells cells, RunState state)
     {
         if (state.CountOf(TaskState.Claimed) + state.CountOf(TaskState.Running) == 0) return false;
@@ -277,7 +295,7 @@ internal sealed class RunTable
     private static bool MayPlan(RunState run) =>
         !run.Outcome.IsTerminal() || (run.Phase == WorkflowPhase.Active && run.Definition.OnWinnerChange != WinnerChangePolicy.Accept);
 
-    // One without a run comes before all others of its time.
+    // An entry in list order. An entry without a run is a search key, which sorts before all runs with the same timestamp.
     private readonly record struct Placed(HlcTimestamp Created, DerivedRun? Run) : IComparable<Placed>
     {
         public int CompareTo(Placed other)

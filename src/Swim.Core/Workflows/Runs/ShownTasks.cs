@@ -3,8 +3,8 @@ using Swim.Core.Contract;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// The tasks of a run as its followers saw them last: only what changed since is shown anew. Of use while everything fits into one view:
-/// then no task depends on how much room the others leave.
+/// Caches the task views of a run that clients are watching, so that only the changed tasks are rendered again. The cache is usable only
+/// while all tasks fit within the size limits of one view. Beyond that, a task's view depends on how much space the earlier tasks leave.
 /// </summary>
 internal sealed class ShownTasks(int count)
 {
@@ -12,14 +12,14 @@ internal sealed class ShownTasks(int count)
     private readonly ViewRoom[] _taken = new ViewRoom[count];
     private ViewRoom _all;
 
-    /// <summary>True while all that is known fits into one view.</summary>
+    /// <summary>True while all cached task views together fit within the limits of one workflow view.</summary>
     public bool Fits =>
         _all.Outputs <= ViewRoom.Full.Outputs && _all.Messages <= ViewRoom.Full.Messages && _all.Attempts <= ViewRoom.Full.Attempts;
 
-    /// <summary>How the task was shown; null where that is out of date.</summary>
+    /// <summary>The cached view of a task, or null if that view is outdated.</summary>
     public TaskView? this[int task] => _views[task];
 
-    /// <summary>The task is shown so now, which took so much room.</summary>
+    /// <summary>Stores a task's view together with the space that it takes.</summary>
     public void Keep(int task, TaskView view, ViewRoom taken)
     {
         Forget(task);
@@ -27,7 +27,7 @@ internal sealed class ShownTasks(int count)
         _all += taken;
     }
 
-    /// <summary>Something of the task changed, or of one on which it depends.</summary>
+    /// <summary>Discards a task's view, because the task or one of its dependencies has changed.</summary>
     public void Forget(int task)
     {
         if (_views[task] is null) return;

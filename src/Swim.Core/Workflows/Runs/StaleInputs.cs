@@ -7,15 +7,19 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// Which attempts were given results that no longer are the winners. Derived from the cells; equal results count as the same, whoever
-/// gave them. An input whose task is open again is neither: what it will give is not known.
+/// Finds the attempts that used a result which a merge has since replaced. Each claim records the results that its attempt receives, and
+/// this class compares them with the current winning results. Equal results count as the same, whichever attempt produced them. An input
+/// whose task was reopened isn't stale yet, because its new result is unknown.
 /// </summary>
 internal static class StaleInputs
 {
-    /// <summary>The code of a task that <see cref="WinnerChangePolicy.Fail"/> ended.</summary>
+    /// <summary>The error code of a task that <see cref="WinnerChangePolicy.Fail"/> has failed.</summary>
     public const string Code = "WINNER_CHANGED";
 
-    /// <summary>What a claim made now is decided on: the ends of the tasks that it names, and the failure that it follows.</summary>
+    /// <summary>
+    /// Returns the inputs to record for a new claim: the current outcomes of the tasks that this task refers to, and of the failed task
+    /// that it reacts to.
+    /// </summary>
     public static IReadOnlyList<TaskInput> Winners(WorkflowCells cells, TaskDefinition task)
     {
         if (!task.RecordsInputs) return [];
@@ -27,11 +31,14 @@ internal static class StaleInputs
         return [.. decisive.Select(other => Now(cells, run, other))];
     }
 
-    /// <summary>The winning result of a task, or else its state.</summary>
+    /// <summary>Returns the winning result of a task. If there is none, the dot is zero and the hash holds the task's state.</summary>
     public static TaskInput Now(WorkflowCells cells, RunState run, int task) =>
         cells.WinnerOf(task) is { } cell ? new(task, cell.Dot, RunPayloads.Result(cell).Hash) : new(task, default, (ulong)run[task]);
 
-    /// <summary>What the attempt was given that the task's status names; null when nothing was, or nothing is known of it.</summary>
+    /// <summary>
+    /// Returns the recorded inputs of the attempt in the task's current status. Returns null if it had none, or if their cell hasn't
+    /// arrived.
+    /// </summary>
     public static InputsValue? OfStatus(WorkflowCells cells, TaskDefinition task, bool evenCancelled = false)
     {
         if (!task.RecordsInputs || cells.StatusOf(task.Index) is not { } status) return null;
@@ -40,11 +47,11 @@ internal static class StaleInputs
         return cells.Find(CellKind.Inputs, key) is { } cell ? RunPayloads.Inputs(cell) : null;
     }
 
-    /// <summary>Of what the status's attempt was given, what no longer is the winner.</summary>
+    /// <summary>Returns the inputs of the task's current attempt that have since been replaced.</summary>
     public static IEnumerable<TaskInput> OfTask(WorkflowCells cells, RunState run, TaskDefinition task) =>
         OfStatus(cells, task)?.Inputs.Where(input => IsStale(cells, run, input)) ?? [];
 
-    /// <summary>True when another result than that one stands now, or none.</summary>
+    /// <summary>Returns true if the input's task has now finished with a different result or state than the recorded one.</summary>
     public static bool IsStale(WorkflowCells cells, RunState run, TaskInput input)
     {
         if (input.Task >= run.Definition.Tasks.Count || !run[input.Task].IsTerminal()) return false;
@@ -56,7 +63,7 @@ internal static class StaleInputs
     {
         TaskState.Claimed or TaskState.Running => ClaimedAttempt.Of(cells.Id, task, status).Token,
         TaskState.Succeeded => cells.WinnerOf(task) is { } winner ? RunPayloads.Result(winner).Token : null,
-        // FAILED keeps the token where RUNNING has it.
+        // A Failed status keeps the token in the same field as a Running status.
         TaskState.Failed => status.Detail.Token,
         _ => null,
     };

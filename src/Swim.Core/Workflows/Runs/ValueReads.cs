@@ -8,29 +8,32 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// Reads inputs and results for one value, such as the arguments of a task. Pays for it from the call's budget, and fails before the
-/// value takes more time than a call has, or more memory than the node has.
+/// Parses the stored inputs and results that are needed to build one value, such as a task's arguments. It charges that work to the turn's
+/// work budget, and fails before the value takes more time than one turn allows or more memory than the node has. Each
+/// <c>FlowValueResolver</c> has one reader.
 /// </summary>
 internal sealed class ValueReads
 {
-    // One value is made in one call of the core, which must end long before the loop counts as standing still.
+    // A value is built within one turn, which must finish long before the watchdog considers the state loop stalled.
     private const long BytesMax = 1L << 30;
 
-    // What is parsed quickly is not kept.
+    // Smaller values are so quick to parse that they aren't cached.
     private const int WorthKeepingBytes = 1_024;
 
-    // Bytes in memory for one unit of the call's budget.
+    // The number of bytes in memory that cost one unit of the turn's work budget.
     private const int BytesPerUnit = 8;
 
-    // Results may stand inside results. The depth of arguments is judged once they are put in.
+    // Results can be nested inside results, so the depth limit is generous here. The real limit is checked on the finished arguments.
     private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = 32 * DocumentLimits.DepthMax };
 
     private long _bytes;
 
-    /// <summary>The first one.</summary>
+    /// <summary>The first failure, or null. Once it is set, all further reads that need memory fail.</summary>
     public TaskFailure? Failure { get; private set; }
 
-    /// <summary>The value; null while a part of it is missing, and with a <see cref="Failure"/>.</summary>
+    /// <summary>
+    /// Returns the parsed value. Returns null if a chunk of it hasn't arrived, or if the read sets <see cref="Failure"/>.
+    /// </summary>
     public DocumentNode? Read(WorkflowCells cells, Blob blob)
     {
         var parsed = cells.Home!.Commons.Parsed;
@@ -41,7 +44,9 @@ internal sealed class ValueReads
         return value;
     }
 
-    /// <summary>A copy to be put into arguments; null also with a <see cref="Failure"/>.</summary>
+    /// <summary>
+    /// Returns a copy of the value to insert into arguments. Null means either JSON null, or that <see cref="Failure"/> was set.
+    /// </summary>
     public JsonNode? Copy(WorkflowCells cells, DocumentNode value)
     {
         if (CanonicalJson.WriteWithin(value, WorkflowLimits.ArgumentsBytesMax) is not { } json)
@@ -55,7 +60,9 @@ internal sealed class ValueReads
         return value.Kind is DocumentKind.List or DocumentKind.Map ? JsonNode.Parse(json, documentOptions: AnyDepth) : value.ToJsonNode();
     }
 
-    /// <summary>True where there is room for so many bytes beside all that was read; else there is a <see cref="Failure"/>.</summary>
+    /// <summary>
+    /// Returns true if this many bytes fit in addition to everything read so far. Otherwise it sets <see cref="Failure"/>.
+    /// </summary>
     public bool HasRoom(WorkflowCells cells, long bytes)
     {
         var shares = cells.Home!.Commons.Shares;

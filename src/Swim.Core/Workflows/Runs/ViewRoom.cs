@@ -2,20 +2,23 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Runs;
 
-/// <summary>How much of a view its tasks may still take, or took.</summary>
-/// <param name="Outputs">Bytes of outputs.</param>
-/// <param name="Messages">Characters of error messages.</param>
-/// <param name="Attempts">Bytes of past attempts.</param>
+/// <summary>
+/// An amount of space in a workflow view, whose size is limited so that it fits into one response. It represents either the space that
+/// remains for further tasks, or the space that tasks have used.
+/// </summary>
+/// <param name="Outputs">The bytes of task outputs.</param>
+/// <param name="Messages">The characters of error messages.</param>
+/// <param name="Attempts">The bytes of past attempts.</param>
 internal record struct ViewRoom(long Outputs, long Messages, long Attempts)
 {
-    /// <summary>That of a whole view.</summary>
+    /// <summary>The space of a whole view.</summary>
     public static readonly ViewRoom Full = new(WorkflowViews.OutputsBytesMax, WorkflowViews.MessagesLengthMax, AttemptView.InViewBytesMax);
 
-    /// <summary>Both together.</summary>
+    /// <summary>Adds two amounts.</summary>
     public static ViewRoom operator +(ViewRoom left, ViewRoom right) =>
         new(left.Outputs + right.Outputs, left.Messages + right.Messages, left.Attempts + right.Attempts);
 
-    /// <summary>What is left without the other.</summary>
+    /// <summary>Subtracts one amount from another.</summary>
     public static ViewRoom operator -(ViewRoom left, ViewRoom right) =>
         new(left.Outputs - right.Outputs, left.Messages - right.Messages, left.Attempts - right.Attempts);
 }

@@ -4,20 +4,25 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs;
 
-/// <summary>What the cells of a workflow say of its run.</summary>
+/// <summary>
+/// Extension properties that expose the derived state of a workflow on its cells (its replicated values). They are shortcuts to the
+/// workflow's <c>DerivedRun</c>, which caches that state.
+/// </summary>
 public static class WorkflowRuns
 {
     extension(WorkflowCells cells)
     {
-        /// <summary>Where every task stands; follows the cells. Null until a definition that can be read arrived.</summary>
+        /// <summary>
+        /// The state of every task, which stays current as the cells change. Null until a readable definition has arrived.
+        /// </summary>
         public RunState? Run => DerivedRun.Of(cells).State;
 
-        /// <summary>True when it can be run and a task of it has not ended.</summary>
+        /// <summary>True if the workflow's definition is readable and the workflow hasn't finished.</summary>
         public bool IsOpen => DerivedRun.Of(cells).IsRestingJob || (cells.Run is { } run && !run.Outcome.IsTerminal());
 
         /// <summary>
-        /// Who ran what twice and who was given a result that lost, derived once per change; null where nothing of that kind happened, and
-        /// until a definition that can be read arrived.
+        /// The report of the tasks that ran twice and the attempts that used a replaced result. Null if neither has happened, and until a
+        /// readable definition has arrived. It is derived at most once per change.
         /// </summary>
         public MergeReport? Merges => DerivedRun.Of(cells).Merges;
     }

@@ -10,20 +10,27 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs;
 
-/// <summary>Shows a workflow from its cells.</summary>
+/// <summary>
+/// Builds the <c>WorkflowView</c> that the API returns for a workflow, from the workflow's cells and task states. Outputs, error messages
+/// and past attempts are limited by a <c>ViewBudget</c>, so that the view fits into one response.
+/// </summary>
 internal static class WorkflowViews
 {
     /// <summary>
-    /// Outputs of tasks in one view, 1.5 MiB: the first that fit, in the document's order. A stock client takes answers of 4 MiB.
+    /// The limit on task outputs in one view, 1.5 MiB. Outputs are included in document order if they fit. The limit exists because a
+    /// default gRPC client accepts responses of up to 4 MiB.
     /// </summary>
     public const int OutputsBytesMax = 3 << 19;
 
-    /// <summary>Messages of failures in one view, 1.5 million characters: what the first tasks have to say, in the document's order; of the others the beginning.</summary>
+    /// <summary>
+    /// The limit on error messages in one view, about 1.5 million characters. Messages are included in document order, and those beyond the
+    /// limit are cut to their beginning.
+    /// </summary>
     public const int MessagesLengthMax = 3 << 19;
 
     private const int BeginningLength = 80;
 
-    /// <summary>The view of a workflow whose definition has arrived.</summary>
+    /// <summary>Builds the view of a workflow, or of a range of its tasks. The workflow's definition must have arrived.</summary>
     public static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, int from = 0, int count = int.MaxValue)
     {
         var left = ViewRoom.Full;
@@ -33,7 +40,9 @@ internal static class WorkflowViews
         return Of(cells, run, durable, tasks);
     }
 
-    /// <summary>The same for those who follow the workflow: only tasks that changed since the last time are looked at.</summary>
+    /// <summary>
+    /// Builds the view for clients that watch the workflow. Only the tasks that changed since the last call are rendered again.
+    /// </summary>
     public static WorkflowView OfFollowed(WorkflowCells cells, RunState run, AckLevel durable)
     {
         var shown = run.Shown ??= new ShownTasks(run.Definition.Tasks.Count);
@@ -74,7 +83,10 @@ internal static class WorkflowViews
         };
     }
 
-    /// <summary>The same with one task alone, and that with its output however large; no task where none has that name.</summary>
+    /// <summary>
+    /// Builds a view with only the named task, whose output is included regardless of its size. If no task has that name, the view has no
+    /// tasks.
+    /// </summary>
     private static Reply OfTask(WorkflowCells cells, RunState run, AckLevel durable, string path)
     {
         var search = new TaskSearch(cells, path);
@@ -84,7 +96,10 @@ internal static class WorkflowViews
         return new Shown(search.Only is var (home, task) ? view with { Tasks = [TaskOf(home, home.Run!, task, ref left)] } : view);
     }
 
-    /// <summary>The one task or the page that a command asks for, at the cost of those alone; null where it asks for all tasks.</summary>
+    /// <summary>
+    /// Returns the single task or the page of tasks that a command requests, without rendering the others. Returns null if the command
+    /// requests all tasks.
+    /// </summary>
     public static Reply? PartOf(WorkflowCells cells, RunState run, AckLevel durable, GetCommand get)
     {
         if (get.Task.Length > 0) return OfTask(cells, run, durable, get.Task);
@@ -92,7 +107,7 @@ internal static class WorkflowViews
         return new Shown(Of(cells, run, durable, from, count)) { Page = (from, run.Definition.Tasks.Count) };
     }
 
-    /// <summary>One task, as far as there is room <paramref name="left"/>.</summary>
+    /// <summary>Builds the view of one task within the budget <paramref name="left"/>, and subtracts the space that it uses.</summary>
     public static TaskView TaskOf(WorkflowCells cells, RunState run, TaskDefinition task, ref ViewRoom left)
     {
         var length = cells.ResultLengthOf(task.Index) ?? 0;
@@ -136,18 +151,19 @@ internal static class WorkflowViews
     private static TaskProgress? ProgressOf(RunState run, int task, ulong token) =>
         run.Progress?.GetValueOrDefault(task) is { } said && said.Token == token ? said.Progress : null;
 
-    // The executor's own time comes with the end; until then the token, which is the claim's stamp, tells when the attempt was given out.
+    // The executor's start time arrives with the result. Until then, the claim's timestamp, which is the token, serves as the start time.
     private static long StartedOf(TaskStatus? status, TaskStatusDetail detail) =>
         status is { State: TaskState.Running } ? new HlcTimestamp(detail.Token).PhysicalMs : detail.StartedUnixMs;
 
     private static TaskFailure? FailureOf(TaskStatus? status) =>
         status?.Detail.Failure is { } failure && (failure.Code.Length > 0 || failure.Retryable) ? failure : null;
 
-    // No character is cut in two.
+    // Avoids splitting a surrogate pair.
     private static string BeginningOf(string message) =>
         $"{message.AsSpan(0, char.IsHighSurrogate(message[BeginningLength - 1]) ? BeginningLength - 1 : BeginningLength)}… (ask for this task alone to read on)";
 
-    // A reference to a task without an output leaves the output empty: the tasks say why. It may be costly, and each who waits is shown it.
+    // If the output refers to a task without a result, it stays empty, and the task's error explains why. The output is cached, because it
+    // can be expensive to compute and every waiting client receives it.
     private static ReadOnlyMemory<byte> OutputOf(WorkflowCells cells, RunState run, out TaskFailure? failure)
     {
         failure = null;
@@ -164,6 +180,7 @@ internal static class WorkflowViews
         return run.Output.Value.Json;
     }
 
+    // The standard message is about a task's arguments, so it is reworded for the workflow's output.
     private static TaskFailure? AsOfOutput(TaskFailure? failure) => failure != ArgumentResolver.TooManyBytes ? failure : failure with
     {
         Message = $"The workflow's 'output' exceeds {WorkflowLimits.ArgumentsBytesMax} bytes: read the outputs of its tasks singly.",

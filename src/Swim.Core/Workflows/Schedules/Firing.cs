@@ -10,12 +10,14 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Schedules;
 
-/// <summary>Gives a command like a client, and is told its answer.</summary>
+/// <summary>Sends a command to the owners of its bucket, as a client would, and passes the reply to the callback.</summary>
 internal delegate void Asking(BucketCommand command, Action<Reply> then);
 
 /// <summary>
-/// Handles one tick: looks at the last run, submits, and only then notes the tick. Each step may be repeated, by any owner. <paramref
-/// name="done"/> is told why the tick has to wait, or null.
+/// Handles one due occurrence of a schedule. It checks whether an earlier run is still open and applies the overlap policy, then submits
+/// the run, and only then records the occurrence in the schedule's progress. Any owner can safely repeat each step, because the run's
+/// idempotency key contains the occurrence's time. <paramref name="done"/> is called once, with the reason why the occurrence has to wait,
+/// or with null.
 /// </summary>
 internal sealed class Firing(
     ReplicaCall call, CellStore store, RunWriter writes, Asking ask, ScheduleState schedule, DueTick due, Action<string?> done)
@@ -23,7 +25,11 @@ internal sealed class Firing(
     private readonly OverlapPolicy _overlap = schedule.Stored.Timing.Overlap;
     private readonly string _namespace = schedule.Cells.Submission!.Namespace;
     private readonly string _tick = MomentText.Of(due.TickMs);
+
+    // The timestamp of the progress cell when this firing started.
     private readonly HlcTimestamp? _noted = NotedAt(schedule.Cells);
+
+    // The earlier runs that remain to be checked for an overlap.
     private readonly Queue<WorkflowId> _earlier = [];
     private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
     private Dot[] _version = VersionOf(schedule.Cells);
@@ -31,13 +37,15 @@ internal sealed class Firing(
     private WorkflowId? _cancelled;
     private HashSet<WorkflowId>? _holders;
 
-    /// <summary>False for a tool that needs a worker and has none.</summary>
+    /// <summary>Returns false for a tool that needs a worker and has none.</summary>
     public required Predicate<string> IsServed { get; init; }
 
-    /// <summary>False while this node may not write in the schedule's bucket. That can begin while it waits for an answer.</summary>
+    /// <summary>
+    /// Returns false while this node may not write to the schedule's bucket. That can change while the firing waits for a reply.
+    /// </summary>
     public required Func<bool> MayWrite { get; init; }
 
-    // Somebody may have paused or replaced it meanwhile.
+    // False if the schedule was paused, replaced or otherwise changed while the firing waited for a reply.
     private bool IsCurrent =>
         MayWrite() && store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && VersionOf(cells).SequenceEqual(_version);
 
@@ -45,7 +53,7 @@ internal sealed class Firing(
     {
         if (_overlap != OverlapPolicy.Allow)
         {
-            // A backfill may have run this very tick, which does not overlap with itself.
+            // A backfill may have run this same occurrence, which doesn't overlap with itself.
             var own = WorkflowId.PlaceOf(_namespace, Timetables.KeyOf(schedule.Stored.Name, _tick));
             foreach (var run in schedule.Unnoted(due).Where(HasMostOwners).Prepend(_last))
             {
@@ -58,13 +66,14 @@ internal sealed class Firing(
         LookAtNext();
     }
 
-    // Every trigger writes the last run. If that counted as a change, frequent triggers could restart the occurrence indefinitely.
+    // Every manual trigger writes the `LastRun` cell. If that counted as a change, frequent triggers could restart the occurrence
+    // indefinitely.
     private static Dot[] VersionOf(WorkflowCells cells) =>
         [.. cells.All.Where(static cell => cell.Key.Kind != CellKind.LastRun).Select(static cell => cell.Dot)];
 
     private static HlcTimestamp? NotedAt(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
 
-    // Only most of its owners together can say that a run does not exist, or one of two members.
+    // Only a majority of a run's owners, or one node in a cluster of two, can report that the run doesn't exist.
     private bool HasMostOwners(WorkflowId run)
     {
         var homes = call.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
@@ -81,7 +90,8 @@ internal sealed class Firing(
     private void LookAt(WorkflowId run) =>
         ask(new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0) }, reply => OnSeen(run, reply));
 
-    // A run that was never noted or was triggered by hand is rare. Where its owners cannot be reached, the tick does not wait for them.
+    // If the last recorded run can't be read, the occurrence waits. Unrecorded and manually triggered runs are rare, so the occurrence
+    // doesn't wait for their owners.
     private void OnSeen(WorkflowId run, Reply reply)
     {
         if (!IsCurrent) done(null);
@@ -93,15 +103,16 @@ internal sealed class Firing(
         else PassOver(run, reply);
     }
 
-    // A workflow method that has begun keeps its key against a lower ID. Each is followed once, so that the search ends.
+    // A run normally loses its key only to a lower ID, but a workflow method that has started keeps it against one. Each such holder is
+    // followed only once, so that the search terminates.
     private bool MayFollowUp(WorkflowId run, WorkflowId holder) => holder.Place == run.Place && (_holders ??= []).Add(holder);
 
-    // Only workflows that have ended are in history files.
+    // Only finished workflows are in history files, so an unreadable run can't overlap.
     private static bool IsUnreadable(Reply reply) => reply is Refused { Code: "HISTORY_UNREADABLE" };
 
     private bool IsTriggered(WorkflowId run) => _triggered.Exists(one => one.Place == run.Place);
 
-    // Later ticks need not ask for a triggered run that is over.
+    // A triggered run that has finished is removed from the list, so that later occurrences don't check it again.
     private void PassOver(WorkflowId run, Reply reply)
     {
         var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeOnItsWay(call, schedule.Cells, run);
@@ -110,8 +121,9 @@ internal sealed class Firing(
         LookAtNext();
     }
 
-    // A run of an earlier version may wait for a handler that went with that version. It stays, but must not hold the schedule for ever.
-    // While the present version has no workers either, they may all be restarting.
+    // A run of an earlier version of the schedule may wait for a handler that was removed with that version. Such a run isn't cancelled,
+    // but must not block the schedule forever. If the current version has no workers either, they may all be restarting, so the run still
+    // counts.
     private void OnOpen(WorkflowId run, Shown shown)
     {
         var isInLine = due.IsInLine || (!IsTriggered(run) && schedule.IsCatchingUp(due, shown.View.CreatedUnixMs));
@@ -144,7 +156,7 @@ internal sealed class Firing(
         Finish(null);
     }
 
-    // All open runs are cancelled before any is awaited. Otherwise frequent triggers could hold the tick for ever.
+    // All open runs are cancelled before any is awaited. Otherwise frequent triggers could block the occurrence forever.
     private void OnCancelled(WorkflowId run)
     {
         _cancelled ??= run;
@@ -164,7 +176,7 @@ internal sealed class Firing(
         else ask(submit, OnSubmitted);
     }
 
-    // The key is taken where an earlier version of the schedule ran this tick.
+    // The key is already taken if an earlier version of the schedule ran this occurrence.
     private void OnSubmitted(Reply reply)
     {
         if (reply is Refused { Reason: not RefusalReason.AlreadyExists } refusal && !IsKeyOfUnreadableRun(refusal))
@@ -172,10 +184,11 @@ internal sealed class Firing(
         else Finish((reply as Submitted)?.Id ?? (reply as Refused)?.Holder ?? _last);
     }
 
-    // Where another owner may answer later, the tick waits for it.
+    // This rejection is final only if no other owner has the run. If another owner may reply later, the occurrence waits.
     private static bool IsKeyOfUnreadableRun(Refused refusal) => refusal.Reason == RefusalReason.FailedPrecondition && IsUnreadable(refusal);
 
-    // The run is noted also after a pause or a new version, but not over what another owner or a new schedule has noted meanwhile.
+    // The run is recorded even after a pause or a new version of the schedule. But it must not overwrite progress that another owner, or a
+    // new schedule with the same name, has written in the meantime.
     private void Finish(WorkflowId? run)
     {
         if (MayWrite() && store.Find(schedule.Cells.Id) is { Submission: not null } cells && NotedAt(cells) == _noted)
@@ -185,7 +198,7 @@ internal sealed class Firing(
 
     private void Write(ScheduleProgress progress)
     {
-        // The progress cell is about to lose the time of its run.
+        // The progress cell's timestamp serves as the time of its run. This write changes that timestamp, so the time is saved first.
         if (progress.Run == schedule.Progress.Run)
             LastRunCell.Write(writes, schedule.Cells, LastRunCell.Read(schedule.Cells, progress.Run));
         ProgressCells.Write(call, writes, schedule.Cells, progress, due.IsBackfill);

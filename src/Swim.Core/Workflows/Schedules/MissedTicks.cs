@@ -1,10 +1,13 @@
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Counts the occurrences that a schedule has passed over since the last one that it handled. The count is stored with the next one.
-/// Storing it earlier would mean advancing the progress, which hides a run that a crashed owner submitted but never recorded.
+/// Counts the occurrences that a schedule has missed since the last one that it handled. The count is kept in memory, and stored with the
+/// next handled occurrence. Storing it earlier would mean advancing the progress, which would hide a run that a crashed owner submitted but
+/// never recorded.
 /// </summary>
-/// <param name="HandledMs">The last handled occurrence when this was counted. Once that changes, the count is obsolete.</param>
+/// <param name="HandledMs">
+/// The last handled occurrence at the time of counting. Once the schedule's progress moves on, the count is obsolete.
+/// </param>
 /// <param name="CountedToMs">The time up to which occurrences were counted.</param>
 /// <param name="Count">The number of those occurrences.</param>
 internal readonly record struct MissedTicks(long HandledMs, long CountedToMs, long Count)
@@ -14,7 +17,7 @@ internal readonly record struct MissedTicks(long HandledMs, long CountedToMs, lo
 
     public long PendingIn(ScheduleState schedule) => schedule.Progress.TickMs == HandledMs ? Count : 0;
 
-    /// <summary>Adds the occurrences before a time that have not been counted yet.</summary>
+    /// <summary>Returns the count after adding the uncounted occurrences before the given time.</summary>
     public MissedTicks Before(long beforeMs, ScheduleState schedule)
     {
         var pending = PendingIn(schedule);

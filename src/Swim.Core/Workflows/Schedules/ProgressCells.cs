@@ -6,12 +6,16 @@ using Swim.Core.Replication;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Where a schedule's progress stands. In a merge, the side that is behind may have written the register last. So an owner that may have a
-/// rival also writes a copy under its rank, and the furthest of all counts. Design: docs/internals/execution.md.
+/// Reads and writes a schedule's progress: its last handled occurrence, and how far a backfill has come. The progress is a last-writer-wins
+/// register, so after a partition the side that is behind could win, and occurrences would repeat. An owner that may be in a partition
+/// therefore also writes a copy of its own, and readers take the furthest of all. See docs/internals/execution.md.
 /// </summary>
 internal static class ProgressCells
 {
-    /// <summary>Copies count only for ticks between the two times, and for the backfill with that stamp.</summary>
+    /// <summary>
+    /// Returns the furthest progress. A copy counts only for occurrences between the two times, and for the backfill with the given
+    /// timestamp.
+    /// </summary>
     public static ScheduleProgress Read(WorkflowCells cells, long sinceMs, long untilMs, ulong? backfill)
     {
         var furthest = default(ScheduleProgress);
@@ -28,7 +32,10 @@ internal static class ProgressCells
         return furthest;
     }
 
-    /// <summary>A backfill always has a copy: it can go far before a partition is noticed.</summary>
+    /// <summary>
+    /// Writes the progress, and a copy if an owner is away. A backfill always writes a copy, because it can get far before a partition is
+    /// noticed.
+    /// </summary>
     public static void Write(ReplicaCall call, RunWriter writes, WorkflowCells cells, ScheduleProgress progress, bool isBackfill)
     {
         var (key, payload) = (new CellKey(cells.Id, CellKind.ScheduleProgress, default), CellPayloads.Write(progress.Write));
@@ -36,7 +43,7 @@ internal static class ProgressCells
         var homes = call.Placement.Map.HomeOwners(cells.Bucket);
         if (!isBackfill && homes.SequenceEqual(call.Placement.ActingOwners(cells.Bucket))) return;
 
-        // Stand-ins share the first copy.
+        // Each home owner has its own copy, numbered by its rank. All stand-ins share the first copy.
         writes.Write(key with { Subkey = new Subkey((ulong)(homes.IndexOf(call.Self) + 2)) }, payload);
     }
 }

@@ -10,18 +10,20 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Fires the schedules that this node plans. The others cost nothing until it takes them over. Design: docs/internals/execution.md.
+/// Fires the occurrences of the schedules (recurring jobs) that this node plans. It orders the schedules by the time of their next check,
+/// and starts an <c>OccurrenceFiring</c> for each one that is due. Schedules that other nodes plan cost no time until this node takes them
+/// over. See docs/internals/execution.md.
 /// </summary>
 internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter writes, Duties duties, Offers offers, Asking ask)
 {
-    // Ticks under way. One with a large document counts as several.
+    // The limit on occurrences in progress. An occurrence counts once more for every `BytesPerWeight` of its document and input.
     private const int FiringMax = 512;
     private const int FiringBytes = 16 * 1024;
     private const int LooksInCallMax = 1_024;
     private const long AgainMs = 500;
     private const long HeldLongMs = 3_600_000;
 
-    // Counting this many missed occurrences uses up one look, which keeps a call short after a long outage.
+    // Counting this many missed occurrences uses up one check, which keeps a turn short after a long outage.
     private const int MissedPerLook = 32;
 
     private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
@@ -32,16 +34,16 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
 
     public ScheduleIndex Index { get; } = new(store);
 
-    /// <summary>When it next looks at one, in milliseconds since 1970.</summary>
+    /// <summary>The time of the next check of any schedule, in Unix milliseconds, or <c>long.MaxValue</c> if there is none.</summary>
     public long NextMs => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.AtMs;
 
-    /// <summary>The same without the ticks that are due already and wait.</summary>
+    /// <summary>Like <c>NextMs</c>, but without the occurrences that are already due and are waiting.</summary>
     public long NextTickMs => _ordered.Where(one => _entries[one.Id].Problem is null).Select(static one => one.AtMs)
         .FirstOrDefault(long.MaxValue);
 
     public static bool Has(WorkflowId id) => ScheduleVersions.IsSchedule(id);
 
-    /// <summary>A cell of a schedule has changed.</summary>
+    /// <summary>Queues a schedule for an immediate check, because one of its cells has changed.</summary>
     public void Note(WorkflowId id)
     {
         if (!_entries.TryGetValue(id, out var entry)) _entries[id] = entry = new Entry();
@@ -50,7 +52,7 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         if (!entry.IsFiring) Set(id, entry, 0);
     }
 
-    /// <summary>This node may plan other buckets than before.</summary>
+    /// <summary>Checks which schedules this node has taken over, after the set of buckets that it plans may have changed.</summary>
     public void LookAgain()
     {
         foreach (var id in _ofOthers.Where(id => !IsOfOthers(id)).ToList()) Note(id);
@@ -62,10 +64,12 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "",
         _entries.GetValueOrDefault(schedule.Cells.Id)?.Missed.PendingIn(schedule) ?? 0);
 
-    /// <summary>Time has passed, or a firing has ended.</summary>
+    /// <summary>
+    /// Checks the schedules that are due. It runs in every turn, so it also continues a schedule whose firing has just finished.
+    /// </summary>
     public void Tend()
     {
-        // The next ticks were found by a time that has not come.
+        // If the clock was set back, the next occurrences were computed from a time that is still in the future.
         if (_jumps.Take(call.Now) < -HybridLogicalClock.HoldAheadMs) _entries.Keys.ToList().ForEach(Note);
         for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
         {
@@ -93,7 +97,8 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     private bool IsServed(string tool) =>
         !WorkerTool.Is(tool) || offers.Directory.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Has(tool));
 
-    // Returns the number of missed occurrences that it counted.
+    // Fires the schedule's next occurrence if it is due, or queues the next check. Returns the number of missed occurrences that it
+    // counted.
     private int Look(WorkflowId id, Entry entry, ScheduleState schedule)
     {
         using var holding = store.InHand.Take(new Subject(id, schedule.Stored.Name));
@@ -102,7 +107,8 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         if (!due.IsBackfill) due = due with { Missed = entry.Missed.PendingIn(schedule) };
         entry.PlannedSinceMs = Math.Min(entry.PlannedSinceMs ?? long.MaxValue, call.Now.WallMs);
         if (due.AtMs > call.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
-        // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
+        // An occurrence that had to wait may wait again, for example for owners that are cut off. Such retries get only half of the
+        // capacity.
         else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, call.Now.WallMs + AgainMs);
         else Fire(id, entry, schedule, due with { PlannedSinceMs = entry.PlannedSinceMs.Value });
         return missed;
@@ -131,7 +137,8 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         void OnDone(string? problem)
         {
             (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - weight);
-            // One that waits for long is looked at less often. Its age must not count, or a short period would never be caught up.
+            // The longer an occurrence has been tried, the less often it is retried. Its age must not count instead, or a schedule with a
+            // short period would never catch up.
             var againMs = Math.Clamp((call.Now.WallMs - entry.TriedSinceMs) / 10, AgainMs / 2, 10 * AgainMs);
             Set(id, entry, problem is null ? 0 : call.Now.WallMs + againMs);
         }
@@ -148,16 +155,17 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     {
         public long AtMs { get; set; }
 
-        /// <summary>Since when this node has fired it without a break.</summary>
+        /// <summary>The time since which this node has planned the schedule without interruption, or null.</summary>
         public long? PlannedSinceMs { get; set; }
 
-        /// <summary>When the tick that is in turn was first tried.</summary>
+        /// <summary>The time at which the current occurrence was first tried.</summary>
         public long TriedSinceMs { get; set; }
 
         public MissedTicks Missed { get; set; }
 
         public bool IsFiring { get; set; }
 
+        /// <summary>The reason why the current occurrence has to wait, or null.</summary>
         public string? Problem { get; set; }
     }
 }

@@ -9,15 +9,20 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Schedules;
 
-/// <summary>Writes what a command changes of a schedule.</summary>
+/// <summary>
+/// Applies one <c>ScheduleCommand</c>, such as saving, pausing or deleting a schedule, by writing the schedule's cells. Each save or
+/// deletion writes the <c>Schedule</c> cell, which is the schedule's version. A schedule also has a placeholder definition cell, called its
+/// head. <c>ScheduleServer</c> creates an instance for each command.
+/// </summary>
 internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter writes, ScheduleCommand command)
 {
     private readonly ScheduleState? _old = ScheduleState.Of(call, store, command.Id);
 
-    // Every version tells the age of a bucket's contents by a definition cell. No version runs this one: it has no plan.
+    // The head's content. Every release uses definition cells to determine the age of a bucket's contents. None runs this definition,
+    // because it has no compiled plan.
     private static ReadOnlySpan<byte> NoWorkflow => """{"$level":2,"$schedule":true}"""u8;
 
-    /// <summary>Why it is refused; null where it is done, or is a trigger that may go on.</summary>
+    /// <summary>Applies the command and returns null, or returns the reason to reject it. A read or a trigger is only validated.</summary>
     public Refused? Apply()
     {
         if (command.Action is ScheduleAction.Create or ScheduleAction.Replace) return Save();
@@ -35,7 +40,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         new(RefusalReason.NotFound, "SCHEDULE_NOT_FOUND",
             $"This namespace has no schedule '{command.Name}'. 'swim schedule list' shows them.");
 
-    // These start the programs of whoever saved it.
+    // These actions start the work of the user who saved the schedule, so the caller needs the grants for it.
     private Refused? WhyNotAllowed(StoredSchedule stored) =>
         command.By is { } by
         && command.Action is ScheduleAction.Trigger or ScheduleAction.Backfill or ScheduleAction.Resume or ScheduleAction.SetCron
@@ -93,6 +98,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         return blob;
     }
 
+    // Creates the schedule's head, and resets anything that an earlier schedule with this name may have left.
     private void Begin()
     {
         var bucket = store.Find(command.Bucket);
@@ -100,10 +106,10 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         var head = store.Find(command.Id)?.Find(CellKind.Definition, default);
         if (hasTombstone) store.DropOutlived(command.Bucket, [command.Id]);
 
-        // Another owner may just have collected the old head, so it is written again. Of two heads, the earlier one wins.
+        // Another owner may just have garbage-collected the old head, so it is written again. Of two heads, the earlier one wins.
         WriteHead(head is { Timestamp.Value: > 0 } ? new HlcTimestamp(head.Timestamp.Value - 1) : writes.Tick());
         if (hasTombstone || head is not null) BeginAnew();
-        // An old copy of a data directory may have a collected schedule of this name, which is then older than the low-water mark.
+        // An old copy of a data directory may still have a purged schedule of this name, which is then older than the low-water mark.
         else if (bucket is { HasMark: true }) EndPauseAndBackfill(bucket.Forgotten.Floor);
     }
 
@@ -113,7 +119,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         writes.Write(stamp, KeyOf(CellKind.Backfill), CellPayloads.Write(default(TickRange).Write));
     }
 
-    // An earlier version may have stored another name of the same zone, such as that of Windows.
+    // An earlier version may have stored a different name for the same time zone, such as its Windows name.
     private ScheduleTiming TimingOf(ScheduleState old) =>
         old.Ticks?.Zone is { } zone && zone == call.Settings.TicksOf(command.Timing.Cron, command.Timing.Zone)?.Zone
             ? old.Stored.Timing with { Zone = command.Timing.Zone }
@@ -133,7 +139,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         KeyOf(CellKind.Definition),
         CellPayloads.Encode(new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(NoWorkflow.ToArray()), Blob.Of(default))));
 
-    // The other side of a partition may have written any of these after the deletion.
+    // The other side of a partition may have written any of these cells after the deletion.
     private void BeginAnew()
     {
         EndPauseAndBackfill(writes.Tick());
@@ -142,13 +148,13 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         LastRunCell.Write(writes, store.Find(command.Id)!, default);
     }
 
-    // Ticks count from the resume on, so resuming what runs must write nothing.
+    // Occurrences count from the time of the resume, so resuming a schedule that isn't paused must write nothing.
     private void SetPause(bool isPaused)
     {
         if (isPaused || _old!.IsPaused) Write(CellKind.Paused, CellPayloads.Write((ref writer) => writer.Write(isPaused)));
     }
 
-    // The garbage collector writes the tombstone once every member has been heard from.
+    // Deleting writes an empty version. The garbage collector writes the tombstone later, once every member has that version.
     private void Delete()
     {
         SetPause(false);

@@ -4,7 +4,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Schedules;
 
-/// <summary>Keeps the schedules of each namespace in list order, so that a page reads only its own entries.</summary>
+/// <summary>
+/// Keeps the schedules of each namespace in list order, so that a page of a list reads only its own entries. The index is updated lazily,
+/// when a page is requested.
+/// </summary>
 internal sealed class ScheduleIndex(CellStore store)
 {
     private static readonly ListPlace End = new(default, new WorkflowId(ulong.MaxValue, ulong.MaxValue));
@@ -12,7 +15,7 @@ internal sealed class ScheduleIndex(CellStore store)
     private readonly SortedSet<(ulong Namespace, ListPlace Place)> _ordered = [];
     private readonly Dictionary<WorkflowId, (ulong Namespace, ListPlace Place, string Name)> _keys = [];
 
-    // A schedule is noted before its cells are stored, so it is indexed only when the next page is requested.
+    // A change is reported before the schedule's cells are stored, so the schedule is indexed only when the next page is requested.
     private readonly SortedSet<WorkflowId> _changed = [];
 
     public void Note(WorkflowId id) => _changed.Add(id);
@@ -23,7 +26,10 @@ internal sealed class ScheduleIndex(CellStore store)
         if (_keys.Remove(id, out var key)) _ordered.Remove((key.Namespace, key.Place));
     }
 
-    /// <summary>Includes any other namespace whose name has the same hash.</summary>
+    /// <summary>
+    /// Returns the positions of the matching schedules after the given one. The result includes any other namespace whose name has the same
+    /// hash.
+    /// </summary>
     public IEnumerable<ListPlace> After(string @namespace, ListPlace after, string namePart)
     {
         foreach (var id in _changed.ToList())

@@ -7,7 +7,10 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Schedules;
 
-/// <summary>Serves the commands about schedules. A null reply follows once the change is durable.</summary>
+/// <summary>
+/// Serves the commands about schedules (recurring jobs) on an owner of the schedule's bucket: reading, listing, changing and manually
+/// triggering them. A method that returns null sends its reply later, once the change is durable.
+/// </summary>
 internal sealed class ScheduleServer(
     ReplicaCall call, CellStore store, RunWriter writes, ScheduleClock clock, SubmitWaits waits, CommandRelay relay, Duties duties)
 {
@@ -32,7 +35,7 @@ internal sealed class ScheduleServer(
             : new Refused(RefusalReason.FailedPrecondition, "IMPOSSIBLE_STATE", "The schedule's data is damaged. Use another name.");
     }
 
-    /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
+    /// <summary>Returns the page of schedules in the buckets that are <paramref name="served"/> here.</summary>
     public SchedulesListed List(ListSchedulesCommand list, BucketSet served, BucketSet missing)
     {
         var found = clock.Index.After(list.Namespace, list.After, list.NamePart)
@@ -50,6 +53,7 @@ internal sealed class ScheduleServer(
 
     private static ListPlace PlaceOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
 
+    // Returns the options of the schedule that a command replaces, if their headers differ from the new ones.
     private JobTerms? ReplacedTerms(ScheduleCommand command)
     {
         if (command.Action != ScheduleAction.Replace || ScheduleState.Of(call, store, command.Id) is not { } old) return null;
@@ -63,7 +67,8 @@ internal sealed class ScheduleServer(
         return new ListedSchedule(PlaceOf(schedule), clock.ViewOf(schedule));
     }
 
-    // A run that counts is noted first, so that no tick starts beside it unaware. The answer waits until the note is durable too.
+    // A run that counts for the overlap policy is recorded first, so that no occurrence starts without knowing about it. The reply waits
+    // until that record is durable too.
     private Refused? Trigger(Origin asker, ScheduleCommand command, ScheduleState schedule)
     {
         if (schedule.Submission($"by-hand-{command.RequestId}") is not { } submit) return OwnerRefusals.NotYet;
@@ -78,7 +83,7 @@ internal sealed class ScheduleServer(
         return null;
     }
 
-    // The schedule may have been deleted or handed over while the run was submitted.
+    // The schedule may have been deleted or handed over while the run was being submitted.
     private void NoteManualRun(ScheduleCommand command, WorkflowId run)
     {
         if (duties.Commits(command.Id) && ScheduleState.Of(call, store, command.Id) is { } schedule)

@@ -8,29 +8,39 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Schedules;
 
-/// <summary>The next tick of a schedule, when to handle it, and whether it waits for the last run whatever the policy is.</summary>
+/// <summary>
+/// The next occurrence of a schedule. <c>OccurrenceMs</c> is its nominal time, and <c>AtMs</c> is the time to handle it, which includes
+/// jitter. If <c>MustQueue</c> is true, it waits for the previous run regardless of the overlap policy.
+/// </summary>
 internal readonly record struct DueTick(long TickMs, long AtMs, bool IsInLine, bool IsBackfill = false)
 {
-    /// <summary>Since when this node has fired the schedule without a break. An earlier tick fell into a stop or a takeover.</summary>
+    /// <summary>
+    /// The time since which this node has planned the schedule without interruption. An earlier occurrence fell into an outage or a
+    /// takeover.
+    /// </summary>
     public long PlannedSinceMs { get; init; }
 
-    /// <summary>How many occurrences were passed over between the last handled one and this one.</summary>
+    /// <summary>The number of occurrences that were missed between the last handled one and this one.</summary>
     public long Missed { get; init; }
 }
 
-/// <summary>What follows from the cells of a schedule at one moment.</summary>
+/// <summary>
+/// A snapshot of a schedule, derived from its cells and the current time. It determines which occurrence is next, applying the pause,
+/// backfill, jitter and catch-up policy, and builds the submission for an occurrence. All times are in Unix milliseconds.
+/// </summary>
 internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, StoredSchedule stored)
 {
-    /// <summary>A tick that is later than this after its longest jitter was missed. A takeover is quicker.</summary>
+    /// <summary>An occurrence counts as missed if it is this late after its maximum jitter. A takeover by another node is faster.</summary>
     public const long LateMs = 30_000;
 
-    // A tick that need not wait has its run within this time after its jitter.
+    // An occurrence that doesn't have to wait starts its run within this time after its jitter.
     private const long PromptMs = 1_000;
 
-    // This is well below LateMs, since a tick that counts as missed waits for any run.
+    // How long a delayed run may take before the overlap policy applies. It is well below `MissedAfterMs`, because an occurrence that
+    // counts as missed waits for any run.
     private const long HeldUpRunMs = 10_000;
 
-    // So many ticks are looked at one by one for their jitter. Of a tick each second with a jitter of an hour, about 75 are needed.
+    // The number of occurrences whose jitter is checked individually. An occurrence every second with a jitter of an hour needs about 75.
     private const int JitteredMax = 512;
 
     private readonly Cell? _pause = cells.Find(CellKind.Paused, default);
@@ -47,7 +57,9 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     public bool IsPaused => _pause is not null && CellPayloads.Read(_pause, static (ref from) => from.ReadBoolean());
 
-    /// <summary>Null where this node cannot read the cron or the zone.</summary>
+    /// <summary>
+    /// The times of the schedule's occurrences. Null if this node can't parse the cron expression or doesn't know the time zone.
+    /// </summary>
     public ScheduleTicks? Ticks => field ??= call.Settings.TicksOf(stored.Timing.Cron, stored.Timing.Zone);
 
     /// <summary>The time after which occurrences have yet to be handled.</summary>
@@ -55,7 +67,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     private long NowMs => call.Now.WallMs;
 
-    // What is left of the backfill; zero for nothing.
+    // The remaining range of the backfill, or the default value if nothing remains.
     private TickRange Backfill
     {
         get
@@ -80,7 +92,9 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
             LastRun = LastRunCell.Read(cells, Progress.Run),
         };
 
-    /// <summary>A backfill goes on while no regular tick is due, also during a pause.</summary>
+    /// <summary>
+    /// Returns the next occurrence to handle, or null. A backfill continues whenever no regular occurrence is due, even during a pause.
+    /// </summary>
     public DueTick? Next()
     {
         var (regular, past) = (IsPaused ? null : NextRegular(), Backfill);
@@ -91,25 +105,27 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     }
 
     /// <summary>
-    /// True where all ticks are to be caught up, and this one may meet an open run only because of a stop. The ticks of that stop wait for
-    /// each other. Any other run that was held up gets a moment to end, so that one which is slow or hangs still meets the overlap policy.
+    /// Returns true if the occurrence should wait for the open run instead of applying the overlap policy. That requires the catch-up
+    /// policy <c>all</c>, and an overlap that may be due only to an outage. The occurrences from that outage wait for each other. Any other
+    /// delayed run gets only a short time to finish, so that the policy still applies to a run that is slow or hangs.
     /// </summary>
     public bool IsCatchingUp(DueTick due, long runCreatedMs)
     {
         if (stored.Timing.CatchUp != CatchUpPolicy.All) return false;
         var cancels = stored.Timing.Overlap == OverlapPolicy.CancelRunning;
         var periodMs = due.TickMs - Progress.TickMs;
-        // A tick that counts as missed waits for any run. Behind runs too slow to gain time, all later ticks would then be missed too.
+        // An occurrence that counts as missed waits for any run. If the runs are too slow to catch up, all later occurrences would then be
+        // missed too. So the overlap policy applies just before that point.
         var isNearlyMissed = NowMs - due.TickMs - stored.Timing.JitterMs >= LateMs - (3 * PromptMs);
         if (isNearlyMissed && NowMs - runCreatedMs >= (cancels ? periodMs / 2 : periodMs * 3 / 4)) return false;
         if (due.AtMs < due.PlannedSinceMs) return runCreatedMs >= due.AtMs || NowMs - due.PlannedSinceMs < HeldUpRunMs;
         var beganLate = runCreatedMs - Progress.TickMs - stored.Timing.JitterMs >= PromptMs;
-        // With a whole period for each run that hangs, the ticks that cancel them would stay late for ever.
+        // If each run that hangs got a whole period, the occurrences that cancel those runs would stay late forever.
         var graceMs = periodMs / (cancels ? 2 : 1);
         return beganLate && NowMs - runCreatedMs < Math.Min(HeldUpRunMs, graceMs);
     }
 
-    /// <summary>The progress once a tick is handled, with a run or without.</summary>
+    /// <summary>Returns the progress after an occurrence has been handled, either with a run or by skipping it.</summary>
     public ScheduleProgress After(DueTick due, WorkflowId? run)
     {
         var next = run is { } id ? Skipping(due.Missed) with { Run = id } : Skipping(due.Missed + 1);
@@ -118,7 +134,10 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
             : next with { TickMs = due.TickMs, IsQueueing = Progress.IsQueueing && Ticks!.Next(due.TickMs) <= NowMs };
     }
 
-    /// <summary>The runs of other ticks that were next in turn. An owner may have submitted one and not come to note it.</summary>
+    /// <summary>
+    /// Returns the IDs that the runs of other occurrences would have, if those were next in turn. An owner may have submitted such a run,
+    /// and crashed before recording it.
+    /// </summary>
     public IEnumerable<WorkflowId> Unnoted(DueTick due)
     {
         if (Ticks!.Next(FromMs) is { } next && next != due.TickMs && !IsPaused && StartOf(next) <= NowMs && RunOf(next) is { } regular)
@@ -127,7 +146,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
             yield return backfilled;
     }
 
-    /// <summary>Null while a part of the document is on its way.</summary>
+    /// <summary>Builds the submission for an occurrence. Returns null while a part of the document or input hasn't arrived.</summary>
     public SubmitCommand? Submission(string tick)
     {
         if (cells.BytesOf(stored.Definition) is not { } definition || cells.BytesOf(stored.Input) is not { } input) return null;
@@ -145,17 +164,18 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     private ScheduleProgress Skipping(long count) => Progress with { Skipped = Math.Min(Progress.Skipped + count, Packed.CountMax) };
 
-    // Only a wrong clock puts a tick or a resume into the future. The schedule then goes on with the ticks that are not missed.
+    // Only a wrong clock puts an occurrence or a resume in the future. The schedule then continues with the occurrences that don't count as
+    // missed.
     private long Past(long ms) => ms > FutureMs(call) ? NowMs - stored.Timing.JitterMs - LateMs : ms;
 
-    // An older member would plan the run without it, and a run must read the same values on every owner.
+    // The zone is omitted while an older member would plan the run without it, because a run must read the same values on every owner.
     private RunZone? ZoneAt(long unixMs) => Ticks is { } ticks && NeededLevel.WhyNot(call, RunZone.Level) is null
         ? new RunZone(ticks.Zone, ticks.OffsetMinutesAt(unixMs))
         : null;
 
     private WorkflowId? RunOf(long tick) => Submission(MomentText.Of(tick))?.Id;
 
-    // Ticks go in order, so one may wait for the jitter of an earlier one. That does not make it missed.
+    // Occurrences are handled in order, so one may have to wait for the jitter of an earlier one. That doesn't make it count as missed.
     private DueTick? NextRegular()
     {
         var (timing, missedBefore) = (stored.Timing, NowMs - stored.Timing.JitterMs - LateMs);
@@ -169,19 +189,20 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
         };
     }
 
+    // Returns the first occurrence after the given time that is still within the catch-up window.
     private long? FirstInWindow(long afterMs)
     {
         var (timing, graceMs) = (stored.Timing, (long)call.Settings.Forgetting.Grace.TotalMilliseconds);
         var windowMs = timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(LateMs, timing.WindowMs));
         var tick = Ticks?.Next(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));
 
-        // A run that was deleted at once keeps its key only for the grace period.
+        // A run that was deleted immediately keeps its key only for the grace period, so an older occurrence could run twice.
         for (var looks = 0; tick is { } old && NowMs - StartOf(old) >= graceMs; looks++)
             tick = Ticks!.Next(looks < JitteredMax ? old : NowMs - graceMs);
         return tick;
     }
 
-    // The last that would have started by now. By halving: a day has many seconds.
+    // Returns the last occurrence that would have started by now. It uses binary search, because a long outage can span many occurrences.
     private long Latest(long missed)
     {
         var startedBy = NowMs - stored.Timing.JitterMs;
@@ -197,6 +218,6 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     private DueTick At(long tick, bool isInLine) => new(tick, StartOf(tick), isInLine);
 
-    // The same on every node.
+    // Adds the jitter, which is a hash, so that every node computes the same time.
     private long StartOf(long tick) => tick + (long)(StableHash.Of(cells.Id.Place, (ulong)tick) % (ulong)(stored.Timing.JitterMs + 1));
 }

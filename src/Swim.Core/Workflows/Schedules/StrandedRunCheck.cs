@@ -4,8 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Finds out whether a run is stranded: nothing runs in it or its children, and all that is left waits for handlers that no worker has.
-/// In any doubt, <paramref name="then"/> is told that it is not.
+/// Determines whether a schedule's run is stranded: nothing is running in it or its children, and all remaining tasks wait for handlers
+/// that no worker has. A stranded run doesn't block later occurrences. The check sends commands like a client, because the run may be
+/// stored on other nodes. In case of any doubt, <paramref name="then"/> receives false.
 /// </summary>
 internal sealed class StrandedRunCheck(Asking ask, string @namespace, Predicate<string> isServed, Action<bool> then)
 {
@@ -22,7 +23,7 @@ internal sealed class StrandedRunCheck(Asking ask, string @namespace, Predicate<
 
     private static bool IsActive(TaskView task) => task is { State: TaskState.Claimed or TaskState.Running, Child: null };
 
-    // An explanation leaves out the tasks that run, and names neither tools nor children.
+    // An explanation omits the running tasks, and names neither tools nor children. So the workflow's view is requested too.
     private void OnExplained(Reply reply)
     {
         if (reply is Explained { Tasks.Count: > 0 } explained && explained.Tasks.All(IsBlocked) && ++_workflows <= WorkflowsMax)
@@ -33,7 +34,7 @@ internal sealed class StrandedRunCheck(Asking ask, string @namespace, Predicate<
     private void OnShown(Explained explained, Reply reply)
     {
         var lacking = explained.Tasks.Where(static task => task.Reason == WaitReason.NoMember).Select(static task => task.Task).ToHashSet();
-        // The run's planner may not have heard yet of a worker that this node knows.
+        // The run's planner may not know yet about a worker that this node knows.
         if (reply is not Shown { View.Tasks: var tasks }
             || tasks.Any(task => IsActive(task) || (lacking.Contains(task.Id) && isServed(task.Tool))))
         {

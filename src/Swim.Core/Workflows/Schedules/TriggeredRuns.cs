@@ -6,15 +6,15 @@ using Swim.Core.Replication;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// The runs that were triggered by hand and count for the overlap policy. Their cells stay as long as the schedule, so they share a fixed
-/// number of places. Design: docs/internals/execution.md.
+/// Records a schedule's manually triggered runs that count for its overlap policy. Cells stay as long as the schedule, so instead of adding
+/// a cell for each run, the runs share a fixed number of registers. See docs/internals/execution.md.
 /// </summary>
 internal static class TriggeredRuns
 {
-    /// <summary>So many count at a time. One more takes the place of the oldest.</summary>
+    /// <summary>The number of runs that can count at a time. A further run replaces the oldest.</summary>
     public const int Max = 16;
 
-    // A run is noted before it is submitted. Long after that, one that does not exist was refused or is collected.
+    // A run is recorded before it is submitted. If it doesn't exist after this time, it was rejected or has been deleted.
     private const long OnItsWayMs = 60_000;
 
     public static IEnumerable<WorkflowId> Of(WorkflowCells schedule) => Taken(schedule).Select(RunIn);
@@ -24,13 +24,14 @@ internal static class TriggeredRuns
         var taken = Taken(schedule).ToList();
         if (taken.Exists(cell => RunIn(cell) == run)) return;
 
-        // The search begins at a place of the run's own, so that two owners rarely choose the same for different runs.
+        // The search for a free register starts at a position that depends on the run, so that two owners rarely choose the same one for
+        // different runs.
         var free = Enumerable.Range(0, Max).Select(step => new Subkey(((run.Place % Max) + (ulong)step) % Max))
             .Where(place => !taken.Exists(cell => cell.Key.Subkey == place)).ToList();
         Write(writes, schedule, free.Count > 0 ? free[0] : taken.MinBy(static cell => cell.Timestamp.Value)!.Key.Subkey, run);
     }
 
-    /// <summary>True where the submission of that run may not have arrived yet.</summary>
+    /// <summary>Returns true if the run was recorded so recently that its submission may not have arrived yet.</summary>
     public static bool MayBeOnItsWay(ReplicaCall call, WorkflowCells schedule, WorkflowId run) =>
         Taken(schedule).Any(cell => RunIn(cell) == run && call.Now.WallMs - cell.Timestamp.PhysicalMs < OnItsWayMs);
 

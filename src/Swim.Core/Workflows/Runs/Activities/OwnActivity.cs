@@ -6,26 +6,35 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Activities;
 
-/// <summary>What the tasks of one open workflow are doing, without its children. It does not depend on the time, so it is kept.</summary>
+/// <summary>
+/// Summarizes what the tasks of one open workflow are doing, excluding its child workflows. <c>TreeActivity</c> combines these summaries
+/// into the activity that lists show. A summary doesn't depend on the current time, so it is cached until a cell changes.
+/// </summary>
 internal sealed class OwnActivity
 {
     private const long Never = long.MaxValue;
 
     private List<WorkflowId>? _children;
     private bool _isRunning;
+
+    // The earliest time of any task with each activity, in Unix milliseconds, or `Never` if no task has that activity.
     private long _queuedMs = Never;
     private long _retryingMs = Never;
     private long _scheduledMs = Never;
 
-    /// <summary>The children that it follows. Some are missing once an attempt runs, since they then change nothing.</summary>
+    /// <summary>
+    /// The child workflows that the tasks are waiting for. The list is incomplete if an attempt is running, because no child can outrank
+    /// that.
+    /// </summary>
     public IReadOnlyList<WorkflowId> Children => _children ?? (IReadOnlyList<WorkflowId>)[];
 
-    /// <summary>The index of the task whose backoff ends first, or null.</summary>
+    /// <summary>The index of the task whose retry delay ends first, or null.</summary>
     public int? RetryingTask { get; private set; }
 
     public static OwnActivity Of(RestingJob job, long dueMs) => job.Activity switch
     {
         RunActivity.Queued => new() { _queuedMs = dueMs },
+        // A job's tasks run in order, so the number of finished tasks is the index of the current one.
         RunActivity.Retrying => new() { _retryingMs = dueMs, RetryingTask = job.Summary.Ended },
         RunActivity.Scheduled => new() { _scheduledMs = dueMs },
         _ => new() { _isRunning = job.Activity == RunActivity.Running },
@@ -36,7 +45,7 @@ internal sealed class OwnActivity
         var own = new OwnActivity();
         for (var task = 0; task < run.Definition.Tasks.Count && !own._isRunning; task++)
         {
-            // Only an attempt outranks a queued task, so the thousands that may be pending behind it need no look.
+            // Only a running attempt outranks a queued task, so further pending tasks, of which there may be thousands, are skipped.
             var isOutranked = own._queuedMs != Never && run[task] == TaskState.Pending;
             if (!isOutranked && !run[task].IsTerminal()) own.Take(cells, run, run.Definition.Tasks[task]);
         }
@@ -44,7 +53,7 @@ internal sealed class OwnActivity
         return own;
     }
 
-    /// <summary>What one open task is doing by its cells alone. Every activity is decided here.</summary>
+    /// <summary>Returns what one open task is doing, according to its workflow's cells alone. All activities are determined here.</summary>
     public static DueActivity OfTask(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         var status = cells.StatusOf(task.Index);
@@ -59,7 +68,7 @@ internal sealed class OwnActivity
                 _ => DueActivity.Waiting,
             },
             _ when !run.IsReadyByOwnCells(task) => DueActivity.Waiting,
-            // Between two rounds of 'until', and after a snooze, no attempt has failed.
+            // A pause between two rounds of `until`, or after a snooze, isn't a retry, because no attempt has failed.
             TaskState.RetryWait when status!.Attempt == 0 || cells.IsSnoozed(task.Index, status) =>
                 new(RunActivity.Scheduled, status.Detail.RetryAtUnixMs),
             TaskState.RetryWait => new(RunActivity.Retrying, status.Detail.RetryAtUnixMs),
@@ -67,7 +76,9 @@ internal sealed class OwnActivity
         };
     }
 
-    /// <summary>What has become due is queued, unless a pause holds it back.</summary>
+    /// <summary>
+    /// Returns the activity at the given time. A task that has become due counts as queued, or as waiting if the workflow is paused.
+    /// </summary>
     public DueActivity At(long nowMs, bool isPaused)
     {
         if (_isRunning) return DueActivity.Running;

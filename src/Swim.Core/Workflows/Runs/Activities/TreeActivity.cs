@@ -6,9 +6,12 @@ using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Runs.Activities;
 
-/// <summary>What a workflow is doing together with its children and undos.</summary>
-/// <param name="Due">It is the default for a workflow that has ended.</param>
-/// <param name="Source">The workflow whose own tasks have decided that.</param>
+/// <summary>
+/// What a workflow is doing, including its child workflows and compensations. Lists and views show the highest-ranking activity in that
+/// tree.
+/// </summary>
+/// <param name="Due">The activity and its time. It is the default value for a finished workflow.</param>
+/// <param name="Source">The workflow in the tree whose tasks determined the activity.</param>
 internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Source)
 {
     public static TreeActivity Of(WorkflowCells cells, long nowMs)
@@ -27,7 +30,7 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         return found;
     }
 
-    /// <summary>The attempt whose backoff it awaits. It is null for any other activity.</summary>
+    /// <summary>The failed attempt whose retry delay the workflow is waiting for. Null for any other activity.</summary>
     public FailedAttempt? Retry
     {
         get
@@ -40,6 +43,7 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         }
     }
 
+    // Returns the highest-ranking activity among this one, the given workflow and its descendants.
     private TreeActivity With(WorkflowCells? cells, long nowMs, bool isPaused)
     {
         if (cells is null || DerivedRun.Of(cells).Activity is not { } own) return this;

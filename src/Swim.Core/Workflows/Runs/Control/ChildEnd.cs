@@ -7,13 +7,20 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>How a control task ends: with canonical JSON, or else with a failure.</summary>
+/// <summary>
+/// The outcome of a control task, which is a task that the planner runs itself, such as a loop or a wait. The outcome is either canonical
+/// JSON or a failure. If <c>NamesChild</c> is true, the results were too large to copy, and the JSON only refers to the child workflow that
+/// holds them.
+/// </summary>
 internal sealed record ControlEnd(byte[] Json, TaskFailure? Failure = null, bool NamesChild = false)
 {
     public static ControlEnd Failed(string code, string message) => new([], new TaskFailure(code, message, Retryable: false));
 }
 
-/// <summary>What a child means for the task that runs it, by its completion rule.</summary>
+/// <summary>
+/// Computes the outcome of a control task from the child workflow that it runs, such as the body of a loop or a group. It applies the
+/// child's completion rule, and builds the task's output or error. An element is one iteration of a loop, or one task of any other child.
+/// </summary>
 internal sealed class ChildEnd(WorkflowCells child)
 {
     private readonly WorkflowDefinition _definition = child.Definition!;
@@ -21,10 +28,10 @@ internal sealed class ChildEnd(WorkflowCells child)
     private readonly Elements _elements = child.Run!.Rules.Elements;
     private readonly FlowValues _values = new();
 
-    /// <summary>True where the elements that have ended so far meet the rule.</summary>
+    /// <summary>True if the elements that have finished so far satisfy the completion rule.</summary>
     public bool IsMet => child.Phase != WorkflowPhase.RollingBack && HasEnoughSuccesses;
 
-    /// <summary>True where it will fail, however its open elements end.</summary>
+    /// <summary>True if the child will fail, however its open elements finish.</summary>
     public bool IsDoomed => _group is { OnPartialFailure: PartialFailure.Abort, Fallback: null }
         && !_group.Completion.IsMet(_elements.Count, _elements.Count - _elements.All.Failed, _elements.All.Failed);
 
@@ -34,7 +41,7 @@ internal sealed class ChildEnd(WorkflowCells child)
 
     private IEnumerable<int> Successes => Enumerable.Range(0, _elements.Count).Where(element => _elements[element] == Ending.Succeeded);
 
-    /// <summary>Of a child that has ended.</summary>
+    /// <summary>Returns the control task's outcome. The child must have finished.</summary>
     public ControlEnd Judge()
     {
         var isMet = IsMet;
@@ -54,10 +61,11 @@ internal sealed class ChildEnd(WorkflowCells child)
         _ => All(),
     };
 
-    // Results that fit are copied: then they can be shown, and need nothing else.
+    // Results that fit are copied into the control task, so that they can be shown without reading the child. Larger ones stay in the
+    // child.
     private ControlEnd All()
     {
-        // An element's own 'output' may fail, which is to be found here.
+        // An element's own `output` expression can fail. To detect that here, all such outputs are evaluated, whatever their size.
         var json = CanonicalJson.WriteWithin(_values.Results(child), _definition.HasOutput ? int.MaxValue : WorkflowLimits.ResultBytesMax);
         var all = json is null ? null : Of(json);
         var isTooLarge = all?.Failure?.Code is ArgumentResolver.TooLarge or ToolFailureCode.ResultTooLarge or MemoryShares.NotEnough;
@@ -78,6 +86,7 @@ internal sealed class ChildEnd(WorkflowCells child)
 
     private ulong EndOf(int element) => _elements.TasksOf(element).Max(task => child.StatusOf(task)?.Timestamp.Value ?? 0);
 
+    // Returns an element whose result is shared by more than half of all elements, or null if there is none.
     private int? OfMajority() =>
         Successes.GroupBy(element => _values.HashOf(child, element))
         .FirstOrDefault(equal => equal.Count() > _elements.Count / 2)?.First();
@@ -100,14 +109,16 @@ internal sealed class ChildEnd(WorkflowCells child)
 
     private static int? FirstFailed(WorkflowCells cells) => cells.Run!.FirstFailed() ?? cells.Run!.FirstFailedHandler();
 
-    // Of the tasks that failed each because its child did, the failure of the deepest. Null where this task failed by itself.
+    // Follows a chain of tasks that each failed because of their child, and returns the failure of the deepest one. Returns null if this
+    // task didn't fail because of a child.
     private static TaskFailure? InnermostOf(WorkflowCells cells, int task)
     {
         if (cells.StatusOf(task)!.Detail.Failure is not { Code: FlowCodes.ChildFailed } failure) return null;
         return (cells.ChildOf(task) is { } inner && FirstFailed(inner) is { } cause ? InnermostOf(inner, cause) : null) ?? failure;
     }
 
-    // Each level of children adds to the front, and a long message is cut at its end, where the cause is. So levels are left out.
+    // Each level of children adds a prefix, and a long message is truncated at its end, where the cause is. So the intermediate levels are
+    // omitted from long messages.
     private static string Shortened(TaskFailure failure, TaskFailure innermost)
     {
         const int LevelsLengthMax = 400;

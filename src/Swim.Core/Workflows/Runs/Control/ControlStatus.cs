@@ -7,21 +7,27 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>What a task that the planner runs itself follows.</summary>
+/// <summary>
+/// The thing that a running control task is waiting for. A control task is one that the planner runs itself, without an executor.
+/// </summary>
 internal abstract record Followed;
 
-/// <summary>A child, and the generation of the task in which it was started.</summary>
+/// <summary>A child workflow. <c>Round</c> is the generation of the task in which the child was started.</summary>
 internal sealed record FollowedChild(WorkflowId Id, int Round) : Followed;
 
-/// <summary>A wait: the stamp up to which events do not count for it, and when it ends at the latest; 0 for never.</summary>
+/// <summary>
+/// An event or a delay. Only events with a timestamp above <c>EventsAfter</c> count. <c>DeadlineMs</c> is the time at which the wait ends
+/// at the latest, or 0 if it has no deadline.
+/// </summary>
 internal sealed record FollowedWait(ulong EventsAfter, long DeadlineMs) : Followed;
 
 /// <summary>The open steps of a workflow method, between two of its decisions.</summary>
 internal sealed record FollowedSteps : Followed;
 
 /// <summary>
-/// The codec of a control task's status, which has a start and no executor. What it follows is stored in the fields of the executor's epoch
-/// and of the time of a retry, as every release from language level 2 on reads it.
+/// Encodes and decodes the status of a control task, and navigates from a workflow to the children that its control tasks run. Such a
+/// status has a start time but no executor. Its target is stored in two otherwise unused fields, <c>ExecutorEpoch</c> and
+/// <c>RetryAtUnixMs</c>, where every release since language level 2 expects it.
 /// </summary>
 internal static class ControlStatus
 {
@@ -42,7 +48,9 @@ internal static class ControlStatus
 
     extension(WorkflowCells cells)
     {
-        /// <summary>What that status of the task follows; null where it is that of an attempt, or missing.</summary>
+        /// <summary>
+        /// Returns the target in a status of the task. Returns null if the status is missing, or belongs to an ordinary attempt.
+        /// </summary>
         public Followed? FollowedBy(int task, TaskStatus? status)
         {
             if (status is not { IsControl: true, Detail: var detail }) return null;
@@ -53,36 +61,41 @@ internal static class ControlStatus
             return new FollowedChild(new WorkflowId(Lineage.PlaceOf(cells.Id, task, round), detail.ExecutorEpoch), round);
         }
 
-        /// <summary>The child that a task follows; null for none.</summary>
+        /// <summary>Returns the ID of the task's child workflow, or null if the task has none.</summary>
         public WorkflowId? ChildIdOf(int task) => (cells.FollowedBy(task, cells.StatusOf(task)) as FollowedChild)?.Id;
 
-        /// <summary>The children that its tasks follow, or have followed last.</summary>
+        /// <summary>Returns the IDs of the current or latest child of each task, and of a method's calls that weren't stopped.</summary>
         public IEnumerable<WorkflowId> ChildIds() =>
             (cells.Definition?.Tasks ?? []).Select(task => cells.ChildIdOf(task.Index))
                 .Concat(cells.Method?.Journal.Steps.Where(static step => step.State != StepState.Stopped).Select(static step => step.Child) ?? [])
                 .OfType<WorkflowId>();
 
-        /// <summary>The generation that counts for keys and rounds: that in which its child was started, where it has one.</summary>
+        /// <summary>
+        /// Returns the generation that counts for idempotency keys and rounds. For a task with a child, that is the generation in which the
+        /// child was started.
+        /// </summary>
         public int RoundOf(int task, TaskStatus status) => (cells.FollowedBy(task, status) as FollowedChild)?.Round ?? status.Generation;
 
-        /// <summary>The IDs of the tasks that lead from the top-level workflow to a task, with slashes.</summary>
+        /// <summary>
+        /// Returns the task's path: the IDs of the tasks that lead to it from the top-level workflow, separated by slashes.
+        /// </summary>
         public string PathOf(int task) => cells.IsStep
             ? MethodWords.PathOf(cells.Parent!, cells.Lineage!.Round)
             : (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
 
         /// <summary>
-        /// True for an undo and a task of <c>on_failure</c> or <c>finally</c>, and for those of the children that one runs.
+        /// Returns true for a compensation or a task in <c>on_failure</c> or <c>finally</c>, and for all tasks in their child workflows.
         /// </summary>
         public bool CleansUp(TaskDefinition task) => task.Flow.Section != Section.Tasks || cells.Lineage is { Covers: not 0 }
             || (cells.Parent is { } parent && parent.CleansUp(parent.Definition!.Tasks[cells.Lineage!.Task]));
 
-        /// <summary>The child that a task follows, where it is here.</summary>
+        /// <summary>Returns the task's child workflow, or null if the task has none or this node doesn't have it.</summary>
         public WorkflowCells? ChildOf(int task) => cells.ChildIdOf(task) is { } id ? cells.Child(id) : null;
 
-        /// <summary>The child with that ID; null where it is missing, or is not a child of this workflow.</summary>
+        /// <summary>Returns the child with this ID. Returns null if it is missing, or isn't a child of this workflow.</summary>
         public WorkflowCells? Child(WorkflowId id) => cells.Relative(id) is { } child && child.Parent == cells ? child : null;
 
-        /// <summary>The workflow, the children that it follows, and theirs.</summary>
+        /// <summary>Returns the workflow, followed by its current children and all of their descendants.</summary>
         public IEnumerable<WorkflowCells> Tree() => Enumerable.Range(0, cells.Definition!.Tasks.Count)
             .SelectMany(task => cells.ChildOf(task)?.Tree() ?? [])
             .Concat(cells.StepChildren().SelectMany(static child => child.Tree())).Prepend(cells);

@@ -3,9 +3,10 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// Which elements of a loop have the places that <c>max_concurrency</c> allows. Elements that are under way keep theirs, and the rest go
-/// to the first open ones. So an element that a retry opens again waits for a free place. Those that it resumes with their children
-/// get their places in the order of the retries, so that a later retry displaces none of them.
+/// Decides which elements (iterations) of a loop may run under the loop's <c>max_concurrency</c>. Elements that are in progress stay
+/// admitted, and the remaining capacity goes to the first open elements. An element that a manual retry reopens therefore waits for free
+/// capacity. Elements that a retry resumes with their existing children are admitted in the order of the retries, so that a later retry
+/// displaces none of them.
 /// </summary>
 internal sealed class ElementAdmission
 {
@@ -13,10 +14,12 @@ internal sealed class ElementAdmission
     private readonly int _most;
     private readonly Step[] _steps;
     private readonly Counts[] _counts;
+
+    // Each unfinished element is in exactly one of these sets, under its `PriorityOf`. A lower value has the higher priority.
     private readonly SortedSet<(int Rank, ulong ResumedAt, int Element)> _admitted = [];
     private readonly SortedSet<(int Rank, ulong ResumedAt, int Element)> _held = [];
 
-    // This has the stamp of each resumed task, and is null until there is one.
+    // For each resumed task, the timestamp at which it was resumed. The array is null until a task is resumed.
     private ulong?[]? _resumedAt;
 
     public ElementAdmission(int elements, int width, int most)
@@ -39,9 +42,10 @@ internal sealed class ElementAdmission
 
     public bool Admits(int element) => _admitted.Contains(KeyOf(element));
 
+    /// <summary>Returns true if a retry has resumed the task with its child, but the task's element isn't admitted yet.</summary>
     public bool HoldsChildOf(int task) => _steps[task] == Step.Resumed && !Admits(task / _width);
 
-    /// <summary>Takes in where a task stands. Gives the element that is admitted because of it, or null.</summary>
+    /// <summary>Records a task's state. Returns the element that is newly admitted as a result, or null.</summary>
     public int? Set(int task, TaskState state, int generation, ulong? resumedAt)
     {
         var (element, step) = (task / _width, resumedAt is null ? StepOf(state, generation) : Step.Resumed);
@@ -66,7 +70,7 @@ internal sealed class ElementAdmission
         _ => Step.Active,
     };
 
-    // Only one element has moved, so at most one place changes hands.
+    // Only one element has changed, so at most one element needs to be admitted.
     private int? AdmitNext()
     {
         if (_held.Count == 0) return null;
@@ -84,7 +88,7 @@ internal sealed class ElementAdmission
         return next.Element;
     }
 
-    // An element between two tasks ranks after those with an active task, since a merge can open any number of such elements.
+    // An element that is between two tasks ranks below those with an active task, because a merge can create any number of such elements.
     private (int Rank, ulong ResumedAt, int Element) KeyOf(int element) => _counts[element] switch
     {
         { Active: > 0 } => (0, 0, element),

@@ -3,7 +3,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>How the elements of a workflow stand. With <c>max_concurrency</c>, only the admitted ones of a loop may start.</summary>
+/// <summary>
+/// Tracks the outcomes of a workflow's elements. In a loop, an element is one iteration, whose tasks have consecutive indexes. In any other
+/// workflow, each task is an element. If a loop has <c>max_concurrency</c>, only its admitted elements may start.
+/// </summary>
 internal sealed class Elements
 {
     private readonly Tally[] _tasks;
@@ -20,18 +23,19 @@ internal sealed class Elements
 
     public int Count => _tasks.Length;
 
+    /// <summary>The number of elements with each outcome.</summary>
     public Tally All => _all;
 
     public Ending this[int element] => _tasks[element].Of(_width);
 
     public bool Admits(int task) => _admission?.Admits(task / _width) ?? true;
 
-    /// <summary>True where a retry has resumed the task with its child, and its element has no place yet.</summary>
+    /// <summary>Returns true if a retry has resumed the task with its child, but the task's element isn't admitted yet.</summary>
     public bool HoldsChildOf(int task) => _admission?.HoldsChildOf(task) ?? false;
 
     public IEnumerable<int> TasksOf(int element) => Enumerable.Range(element * _width, _width);
 
-    /// <summary>Takes in where a task stands. Gives the element that is admitted because of it, or null.</summary>
+    /// <summary>Records a task's state. Returns the element that is newly admitted as a result, or null.</summary>
     public int? Admit(int task, TaskState state, int generation, ulong? resumedAt) => _admission?.Set(task, state, generation, resumedAt);
 
     public void Move(int task, Ending before, Ending after)

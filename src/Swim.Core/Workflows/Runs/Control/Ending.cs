@@ -1,22 +1,26 @@
 namespace Swim.Core.Runs.Control;
 
-/// <summary>What the state of a task or an element means for those that wait for it.</summary>
+/// <summary>
+/// The outcome of a task or a loop element, as the tasks that depend on it see it. Unlike <c>TaskState</c>, it distinguishes the reasons
+/// for a skip.
+/// </summary>
 internal enum Ending : byte
 {
+    /// <summary>Not finished yet.</summary>
     Open,
     Succeeded,
 
     /// <summary>Failed, cancelled, or skipped because of a failure.</summary>
     Failed,
 
-    /// <summary>Skipped by a condition, which is no failure.</summary>
+    /// <summary>Skipped because of a condition, which doesn't count as a failure.</summary>
     Passed,
 
-    /// <summary>Stopped because others had done enough.</summary>
+    /// <summary>Stopped because other elements had already satisfied the completion rule.</summary>
     NotNeeded,
 }
 
-/// <summary>How many have ended in each way.</summary>
+/// <summary>Counts a group of tasks or elements by their <c>FlowOutcome</c>. <c>Ended</c> counts all that aren't open.</summary>
 internal record struct Tally(int Ended, int Succeeded, int Failed, int NotNeeded)
 {
     public void Move(Ending before, Ending after)
@@ -25,7 +29,7 @@ internal record struct Tally(int Ended, int Succeeded, int Failed, int NotNeeded
         Add(after, 1);
     }
 
-    /// <summary>How <paramref name="total"/> tasks have ended together.</summary>
+    /// <summary>Returns the combined outcome of a group of <paramref name="total"/> tasks.</summary>
     public readonly Ending Of(int total) => Ended < total ? Ending.Open
         : Failed > 0 ? Ending.Failed
         : NotNeeded > 0 ? Ending.NotNeeded

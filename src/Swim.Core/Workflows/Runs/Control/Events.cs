@@ -7,10 +7,16 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>Which event meets a wait. Events are cells of the top-level workflow, or of one that a workflow method has called.</summary>
+/// <summary>
+/// Finds the event (signal) that completes a <c>wait_for</c> task. Events are stored as cells of the top-level workflow, or of a workflow
+/// that a method has called. An event's subkey consists of the hash of its name, the hash of its ID, and its timestamp.
+/// </summary>
 internal static class Events
 {
-    /// <summary>The event that a started wait is for; null where it is for a time, or while the name cannot be made here.</summary>
+    /// <summary>
+    /// Returns the name of the event that a started wait expects. Returns null if the task only waits for a time, or if the name can't be
+    /// resolved on this node yet.
+    /// </summary>
     public static string? NameOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (task.Arguments["event"] is not { } written) return null;
@@ -20,7 +26,8 @@ internal static class Events
     }
 
     /// <summary>
-    /// The earliest event that counts for a wait. An ID has its earliest stamp, and of two payloads that with the lower hash.
+    /// Returns the earliest event that can complete a wait, or null. If an event ID was stored several times, its earliest timestamp
+    /// counts, together with the payload that has the lowest hash.
     /// </summary>
     public static (HlcTimestamp Stamp, byte[] Payload)? FirstFor(WorkflowCells root, string name, FollowedWait wait)
     {
@@ -32,7 +39,7 @@ internal static class Events
         return payloads is null ? null : (copies!.First().Timestamp, payloads.MinBy(static payload => StableHash.Of(payload))!);
     }
 
-    /// <summary>The stamp of the last event that met this wait in another round; 0 for none.</summary>
+    /// <summary>Returns the timestamp of the last event that completed this wait in another round, or 0 if there is none.</summary>
     public static ulong LastUsed(WorkflowCells cells, int task, int generation)
     {
         var own = UseOf(cells, task, generation, default);
@@ -40,10 +47,15 @@ internal static class Events
         return used is null ? 0 : ~used.Key.Subkey.B;
     }
 
+    /// <summary>
+    /// Returns the subkey of the cell that records that a wait has used an event. The timestamp is inverted, so that the latest use sorts
+    /// first.
+    /// </summary>
     public static Subkey UseOf(WorkflowCells cells, int task, int generation, HlcTimestamp stamp) =>
         new(TaskKeys.PathOf(cells, task), ~stamp.Value, RoundOf(cells, generation));
 
-    // Not by the idempotency key: a retry by hand keeps that, and needs a new event all the same.
+    // Identifies the round by the generations of all ancestors. The idempotency key can't serve, because a manual retry keeps that key but
+    // needs a new event.
     private static ulong RoundOf(WorkflowCells? cells, int generation) =>
         StableHash.Of(cells?.Lineage is { } lineage ? RoundOf(cells.Parent, lineage.Round) : 0, (ulong)generation);
 

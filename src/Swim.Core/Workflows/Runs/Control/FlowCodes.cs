@@ -2,7 +2,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>The error codes of control flow.</summary>
+/// <summary>
+/// The error codes and standard failures of control flow: conditions, waits, loops, child workflows and rollbacks. Users see these codes as
+/// the errors of tasks.
+/// </summary>
 internal static class FlowCodes
 {
     public const string Condition = "CONDITION";
@@ -16,12 +19,17 @@ internal static class FlowCodes
     public const string TreeTooLarge = "TREE_TOO_LARGE";
     public const string RolledBack = "ROLLED_BACK";
 
-    /// <summary>A child is written in one record with what names it. A cell that stays away so long was lost with a disk.</summary>
+    /// <summary>
+    /// A child workflow is written in the same log record as the cell that refers to it. If it is still missing after this time, it is
+    /// assumed to have been lost with a disk.
+    /// </summary>
     public const long LostAfterMs = 60_000;
 
     public static readonly TaskFailure UndoWithoutValues =
         new("UNDO_IMPOSSIBLE", "What the task was given, or gave, is not stored on any node that can be reached.", false);
 
-    /// <summary>Cells of a parent or child are still on their way. Never stored: the planner tries again.</summary>
+    /// <summary>
+    /// Indicates that cells of a parent or child workflow haven't arrived yet. This failure is never stored: the planner tries again later.
+    /// </summary>
     public static readonly TaskFailure NotHereYet = new("NOT_YET_HERE", "A related workflow has not arrived on this node yet.", true);
 }

@@ -5,13 +5,14 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs.Control;
 
-/// <content>The results of a child.</content>
+/// <content>The part that reads the results of a child workflow, such as the elements (iterations) of a loop.</content>
 internal sealed partial class FlowValues
 {
-    /// <summary>Bytes of elements that one evaluation may read.</summary>
+    /// <summary>The number of bytes of element results that one evaluation may read.</summary>
     public const int ElementBytesMax = 16 * 1024 * 1024;
 
-    // Of one loop over large results, which reads them all in one call; and of results that name results.
+    // Hashing all results of a loop reads them in one turn, and may read this many bytes in total. `DepthMax` limits how deeply results may
+    // refer to the results of further children.
     private const long AllBytesMax = 256 * 1024 * 1024;
     private const int DepthMax = 16;
 
@@ -19,7 +20,10 @@ internal sealed partial class FlowValues
     private long _allBytes;
     private int _depth;
 
-    /// <summary>A list for a loop, else an object by task. Nothing is read yet.</summary>
+    /// <summary>
+    /// Returns a finished child's results: a list for a loop, and otherwise an object by task ID. Each result is read only when it is
+    /// accessed.
+    /// </summary>
     public DocumentNode Results(WorkflowCells? child)
     {
         if (child is not { Lineage: not null, IsOpen: false }) return Fail(FlowCodes.NotHereYet);
@@ -29,7 +33,9 @@ internal sealed partial class FlowValues
             new ResultsOf<DocumentMember>(child, at => new(child.Definition.Tasks[at].Id, 0, 0, Element(child, at))), 0, 0);
     }
 
-    /// <summary>What an element gave; null where it has no success.</summary>
+    /// <summary>
+    /// Returns an element's output. An element that didn't succeed yields null, or its error if the group collects failures.
+    /// </summary>
     public DocumentNode Element(WorkflowCells child, int element)
     {
         var (definition, elements) = (child.Definition!, child.Run!.Rules.Elements);
@@ -42,11 +48,13 @@ internal sealed partial class FlowValues
             : Values.Map(elements.TasksOf(element).Select(task => (definition.WrittenIdOf(task), Counted(child, task))));
     }
 
-    /// <summary>The same for equal results. Reads no result that has its hash already.</summary>
+    /// <summary>Returns a hash that is equal for equal results. A result that is stored with its hash isn't read.</summary>
     public ulong HashOf(WorkflowCells child, int element)
     {
         var isPlain = child.Definition is { Width: 1, HasOutput: false };
         if (isPlain && child.WinnerOf(element) is { } cell && RunPayloads.Result(cell) is { NamesChild: false } result) return result.Hash;
+
+        // Each element gets a fresh allowance, until all elements together reach the total limit.
         if ((_allBytes += _elementBytes) < AllBytesMax) _elementBytes = 0;
         return HashOf(Element(child, element));
     }
@@ -65,6 +73,7 @@ internal sealed partial class FlowValues
     private DocumentNode Counted(WorkflowCells child, int task) =>
         Spend(child.ResultLengthOf(task) ?? 0) ?? OutputOf(child, EndOf(child, task));
 
+    // Returns null while the bytes are within the limit. Beyond it, this sets `Failure` and returns a placeholder.
     private DocumentNode? Spend(int bytes) => (_elementBytes += bytes) <= ElementBytesMax ? null : Fail(
         ArgumentResolver.TooLarge,
         $"This reads more than {ElementBytesMax} bytes of a child's results: take single elements, or use 'foreach'.");

@@ -7,12 +7,16 @@ using Swim.Core.Workflows.Expressions;
 
 namespace Swim.Core.Runs.Control;
 
-/// <content>The variables. What a child does not have itself, it finds at the task that runs it.</content>
+/// <content>
+/// The part that looks up variables, such as the input, the loop item or a task's output. A variable that a child workflow doesn't define
+/// is looked up at the parent's task that runs the child.
+/// </content>
 internal sealed partial class FlowValues
 {
     private DocumentNode Find(ExpressionVariable variable, ValueScope scope) => Failure is not null ? Values.Null
         : FindHere(variable, scope) ?? (scope.Outer is { } outer ? Find(variable, outer) : Missing(scope));
 
+    // The lookup has reached the outermost scope on this node. If that is a child workflow, its parent hasn't arrived yet.
     private DocumentNode Missing(ValueScope scope) => scope.Cells.Lineage is null ? Values.Null : Fail(FlowCodes.NotHereYet);
 
     private DocumentNode? FindHere(ExpressionVariable variable, ValueScope scope) =>
@@ -37,23 +41,26 @@ internal sealed partial class FlowValues
     private static DocumentNode UndoOf(Lineage undo) =>
         Values.Map(("key", Values.Of($"{undo.Key:x16}")), ("succeeded", Values.OfJson(undo.Covers == UndoFact.CoversSuccess)));
 
-    // The input of an undo is a list with the output of its effect, or an empty one.
+    // Within a compensation, returns the output of the task that is being compensated. The compensation's input is a list that contains
+    // this output, or an empty list if the task didn't succeed.
     private DocumentNode? OfEffect(ExpressionVariable variable, WorkflowCells undo)
     {
         if (undo.Parent is not { } parent || parent.Definition!.WrittenIdOf(undo.Lineage!.Task) != variable.Task) return null;
         var input = InputOf(undo);
         if (input.Kind != DocumentKind.List) return DeepOutputOf(undo) ?? Fail(FlowCodes.UndoWithoutValues);
-        // A handler that returned a workflow has no output of its own: its task has that of the workflow.
+        // A handler that returned a workflow has no output of its own. The lookup continues at its task, which has that workflow's output.
         if (input.Items is [{ Kind: DocumentKind.Null }] && parent.ChildIdOf(undo.Lineage.Task) is not null) return null;
         if (input.Items is [var output]) return output;
         _lastRead = TaskState.Skipped;
         return Values.Null;
     }
 
-    // An output of the greatest depth can be read only without the list around it.
+    // An output at the maximum nesting depth can only be parsed without the list around it.
     private DocumentNode? DeepOutputOf(WorkflowCells undo) =>
         Failure is null && undo.BytesOf(undo.Submission!.Input) is { Length: > 2 } list ? JsonDocumentReader.Read(list.Span[1..^1]).Root : null;
 
+    // Returns the state or output of a task. A task in a stage is stored in the stage's child workflow, so it is reached through the
+    // stage's task.
     private DocumentNode? OfTask(ExpressionVariable variable, ValueScope scope)
     {
         var (cells, id) = (scope.Cells, variable.Task!);
@@ -70,7 +77,7 @@ internal sealed partial class FlowValues
         return output;
     }
 
-    // Who cleans up needs what did succeed.
+    // Cleanup tasks need the outputs of the tasks that did succeed in a failed stage.
     private DocumentNode OfFailedStage(WorkflowCells stage, string id)
     {
         _lastRead = TaskState.Succeeded;
@@ -121,7 +128,8 @@ internal sealed partial class FlowValues
         ]);
     }
 
-    // A run that a schedule started beside an older member has none. UTC in its place would be a wrong date without a word.
+    // A scheduled run has no time zone if an older member was present when it started. Falling back to UTC would silently give a wrong
+    // date.
     private static RunZone? ZoneOf(WorkflowCells root) => root.Find(CellKind.RunZone, default) is { } cell
         ? CellPayloads.Read(cell, RunZone.Read)
         : Timetables.IsKey(root.Submission!.Key) ? null : RunZone.Utc;

@@ -9,24 +9,27 @@ using Swim.Core.Workflows.Expressions;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// Gives values to the references and expressions of a workflow. The first failure stays; after it, no value counts.
+/// Resolves the references and expressions in a workflow document, such as a task's arguments or its <c>when</c> condition. One instance
+/// serves one evaluation. It keeps the first error in <c>Failure</c>, and every value that it returns after an error must be ignored.
 /// </summary>
 internal sealed partial class FlowValues
 {
     private readonly ValueReads _reads = new();
 
-    // The state of the task that was read last.
+    // The state of the task that the last variable lookup read. It tells a null output from the missing output of a failed or skipped task.
     private TaskState _lastRead;
     private long _steps;
 
     public TaskFailure? Failure { get; private set; }
 
-    /// <summary>What stands in the place of a secret, before its name.</summary>
+    /// <summary>
+    /// The marker that is inserted before a secret's name in place of its value. The executor substitutes the real value later.
+    /// </summary>
     public string SecretMark { get; init; } = "";
 
     public bool HasSecrets { get; private set; }
 
-    /// <summary>True where a reference to a task that failed has no value. Else it is null.</summary>
+    /// <summary>If true, a reference to a failed or cancelled task is an error. Otherwise such a reference resolves to null.</summary>
     public bool NeedsSuccess { get; init; }
 
     public JsonNode? Resolve(JsonNode? value, ValueScope scope)
@@ -36,7 +39,7 @@ internal sealed partial class FlowValues
         return resolved;
     }
 
-    /// <summary>The arguments of the scope's task; null after a failure.</summary>
+    /// <summary>Returns the arguments of the scope's task, or null after a failure.</summary>
     public JsonObject? Arguments(ValueScope scope)
     {
         var task = scope.Cells.Definition!.Tasks[scope.Task!.Value];
@@ -45,13 +48,15 @@ internal sealed partial class FlowValues
         return resolved;
     }
 
-    /// <summary>As <see cref="Resolve"/>, but a value that is one reference is not copied, and may have any size.</summary>
+    /// <summary>
+    /// Works like <see cref="Resolve"/>, except that a value which consists of a single reference isn't copied, and may have any size.
+    /// </summary>
     public DocumentNode Refer(JsonNode? value, ValueScope scope) =>
         value is JsonValue text && text.TryGetValue(out string? written) && ValueTemplate.Parse(written, out _)?.Whole is { } whole
             ? ValueOf(whole, scope)
             : Values.OfJson(Resolve(value, scope));
 
-    /// <summary>Whether a condition holds. One that is neither true nor false is a failure.</summary>
+    /// <summary>Returns true if the condition holds. A condition that doesn't evaluate to a Boolean sets <c>Failure</c>.</summary>
     public bool Holds(string field, string condition, ValueScope scope)
     {
         var value = Evaluate(condition, scope);
@@ -83,10 +88,10 @@ internal sealed partial class FlowValues
         _lastRead = TaskState.Succeeded;
         var root = Find(Variables.In(reference)[0], scope);
         if (_lastRead is TaskState.Failed or TaskState.Cancelled && NeedsSuccess) return Fail(ArgumentResolver.Unavailable(reference));
-        // Each part of an output that is not there is null.
+        // Any path into the output of a task that didn't succeed resolves to null.
         if (_lastRead != TaskState.Succeeded) return root.At(reference.Steps) ?? Values.Null;
         if (root.At(reference.Steps) is { } value) return value;
-        // An undo also runs for a step that has returned null.
+        // A compensation must also run for a step that returned null, so a path through null isn't an error there.
         if (scope.Cells.IsUndo && PassesNull(root, reference.Steps)) return Values.Null;
         return Fail(ArgumentResolver.NothingAt(reference, other => root.At(other.Steps) is not null));
     }

@@ -8,7 +8,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>What people are told of control flow.</summary>
+/// <summary>
+/// Builds the text that users see about control flow: why a task was skipped, stopped or blocked, and the progress of a loop or a wait.
+/// Task views and <c>swim explain</c> use it.
+/// </summary>
 internal static class FlowWords
 {
     public static readonly TaskFailure NotNeeded = new(FlowCodes.NotNeeded, "Others met the completion rule first.", false);
@@ -27,7 +30,7 @@ internal static class FlowWords
         return new TaskFailure(FlowCodes.Condition, WhyPassed(run, task), false);
     }
 
-    /// <summary>Why the tasks of a workflow are stopped, where that is no plain cancel.</summary>
+    /// <summary>Returns the error for the tasks of a stopped workflow, or null for an ordinary cancellation.</summary>
     public static TaskFailure? WhyStopped(WorkflowCells cells) => cells.Cause switch
     {
         StopCause.NotNeeded => NotNeeded,
@@ -43,7 +46,7 @@ internal static class FlowWords
         _ => null,
     };
 
-    /// <summary>How far a running control task is.</summary>
+    /// <summary>Returns the progress of a running control task, such as a loop or a wait.</summary>
     public static TaskProgress ProgressOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (task.IsReplayed) return MethodWords.ProgressOf(cells.Method!.Journal);
@@ -55,7 +58,9 @@ internal static class FlowWords
         return new TaskProgress((int)((long)TaskProgress.Whole * all.Ended / elements.Count), text);
     }
 
-    /// <summary>What holds a pending task back, beside its dependencies; null for nothing.</summary>
+    /// <summary>
+    /// Explains what blocks a pending task whose dependencies have finished. Returns null while a dependency is still open.
+    /// </summary>
     public static string? WhyHeld(RunState run, TaskDefinition task) => run.Rules switch
     {
         _ when task.DependsOn.Any(other => !run[other].IsTerminal()) => null,
@@ -65,7 +70,7 @@ internal static class FlowWords
         _ => "Waits for the end of the tasks before it.",
     };
 
-    /// <summary>What a continuation waits for.</summary>
+    /// <summary>Explains which workflow a continuation is waiting for.</summary>
     public static string OfParent(AwaitedParent parent) => parent.State == ParentState.Failed
         ? $"Waits for workflow {parent.Id}, which has failed. Retry that one, or cancel this one."
         : $"Waits for the end of workflow {parent.Id}.";
@@ -84,7 +89,7 @@ internal static class FlowWords
     private static string OfWait(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait) =>
         $"waits{ForEvent(cells, task, status)}{(wait.DeadlineMs == 0 ? "" : $" until {MomentText.Of(wait.DeadlineMs)}")}";
 
-    // A name may be an expression, and a view may have 100,000 of them.
+    // A name may be an expression, and a view may have 100,000 waits. So names are omitted once the turn's work budget is exhausted.
     private static string ForEvent(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (task.Arguments["event"] is not { } written) return "";

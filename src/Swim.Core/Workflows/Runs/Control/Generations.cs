@@ -4,18 +4,23 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// What a generation of a task has in common with those before it. By itself nothing; after a retry by hand, its idempotency key.
+/// Relates the generations of a task. A finished task runs again only as a new generation: for another round of <c>until</c>, after a
+/// merge, or by a manual retry. Generations are normally independent, but a manual retry can keep the idempotency key of an earlier one.
+/// Each manual retry is recorded in a <c>Reopened</c> cell.
 /// </summary>
 internal static class Generations
 {
     /// <summary>
-    /// The subkey of <see cref="CellKind.Reopened"/>. If two sides retry differently, the lower one counts: the key is kept.
+    /// Returns the subkey of a <see cref="CellKind.Reopened"/> cell: the task, the new generation, and in its third number the generation
+    /// that provides the idempotency key and the first generation whose success counts. If two sides of a partition retry differently, the
+    /// lower subkey wins, which is the retry that keeps the key.
     /// </summary>
     public static Subkey KeyOf(int task, int generation, int key, int since) =>
         new((ulong)task, (ulong)generation, (ulong)key << 32 | (uint)since);
 
     /// <summary>
-    /// The generation that its idempotency key is made from. The other side may have given the one that it names an older key.
+    /// Returns the generation from which the idempotency key is derived. The lookup repeats, because the other side of a partition may have
+    /// given that generation an even older key.
     /// </summary>
     public static int OfKey(WorkflowCells cells, int task, int generation)
     {
@@ -24,11 +29,13 @@ internal static class Generations
         return generation;
     }
 
-    /// <summary>True where only a retry can have made the generation, and its cell is still on its way from another writer.</summary>
+    /// <summary>
+    /// Returns true if only a manual retry can have created the generation, but the retry's cell hasn't arrived from its writer yet.
+    /// </summary>
     public static bool LacksKey(WorkflowCells cells, TaskDefinition task, int generation) =>
         generation > 0 && task is { Flow.Until: null, IsReplayed: false } && !MayBeRerun(cells, task) && RetryOf(cells, task.Index, generation) is null;
 
-    /// <summary>The first generation whose success, however late, ends the task.</summary>
+    /// <summary>Returns the first generation whose success completes the task, however late that success arrives.</summary>
     public static int Since(WorkflowCells cells, TaskDefinition task, int generation)
     {
         if (RetryOf(cells, task.Index, generation) is { } retry) return (int)(uint)retry.C;
@@ -37,22 +44,29 @@ internal static class Generations
         return (int)(uint)(last?.Key.Subkey.C ?? 0);
     }
 
-    /// <summary>True where the result that met <c>until</c> is not corrected: another might not meet it.</summary>
+    /// <summary>
+    /// Returns true if a merge must not correct the result that satisfied <c>until</c>, because another result might not satisfy it.
+    /// </summary>
     public static bool HasFinalResult(WorkflowCells cells, TaskDefinition task) =>
         task.Flow.Until is not null && (task.Flow.Body is null || !MayBeRerun(cells, task));
 
-    /// <summary>The generation that the last retry by hand has opened, up to that one; 0 without one.</summary>
+    /// <summary>
+    /// Returns the generation that the last manual retry started, up to the given generation. Returns 0 if there was none.
+    /// </summary>
     public static int LastRetry(WorkflowCells cells, int task, int generation = int.MaxValue) => !cells.HasRetries ? 0
         : (int)(cells.OfTask(CellKind.Reopened, task).LastOrDefault(cell => cell.Key.Subkey.B <= (ulong)generation)?.Key.Subkey.B ?? 0);
 
-    /// <summary>The round of <c>until</c>, from 1. A retry by hand repeats its round.</summary>
+    /// <summary>Returns the round of <c>until</c>, starting at 1. A manual retry repeats its round instead of starting a new one.</summary>
     public static int RoundOf(WorkflowCells cells, int task, int generation) => generation + 1 - (!cells.HasRetries ? 0
         : cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct().Count(one => one <= (ulong)generation));
 
-    /// <summary>True where a round or a correction may make a generation. A handler may return a child.</summary>
+    /// <summary>
+    /// Returns true if the task can get a new generation automatically, through another round or the planner's correction of a control
+    /// task. That includes a worker's task, because its handler may return a child workflow.
+    /// </summary>
     public static bool MayRiseUnasked(TaskDefinition task) => task.Flow.Until is not null || task.IsControl || task.Need.IsForWorker;
 
-    // Its success may have been replaced on purpose.
+    // Returns true if `on_winner_change` may have replaced the task's success on purpose.
     private static bool MayBeRerun(WorkflowCells cells, TaskDefinition task) =>
         cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.Flow.Body is not null || task.RecordsInputs);
 

@@ -7,30 +7,37 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// Whether an honest planner can have written a status. One that none can is merged all the same, so that replicas converge, but nothing
-/// is built on it: its task is left as it is.
+/// Detects task statuses that no correct planner could have written. Such a status is still merged, so that replicas converge. But the
+/// planner doesn't act on it, and leaves its task unchanged.
 /// </summary>
 internal static class PossibleStatus
 {
     extension(WorkflowCells cells)
     {
-        /// <summary>True where the status of the task does not fit its kind, or no generation or attempt can follow it.</summary>
+        /// <summary>
+        /// Returns true if the task's status doesn't match the kind of task, or if its generation or attempt number can't be incremented.
+        /// </summary>
         public bool HasImpossibleStatus(TaskDefinition task) => cells.StatusOf(task.Index) is { } status && !Fits(status, task);
     }
 
-    /// <summary>True for no more ends than its inputs and a failure. A copy of more might not fit into a cell.</summary>
+    /// <summary>
+    /// Returns true if the task can have this many recorded inputs: one for each reference, and one for a failure. A copy of more inputs
+    /// might not fit into a cell.
+    /// </summary>
     public static bool MayBeGiven(this TaskDefinition task, int ends) => ends <= task.Inputs.Count + 1;
 
     private static bool Fits(TaskStatus status, TaskDefinition task)
     {
         if (status.Generation == int.MaxValue || status.Attempt == int.MaxValue) return false;
-        // The first claim, which is the only one of a control task, would lose against it.
+        // A status that waits for the first claim must have attempt 0, or that claim would lose against it in a merge. A control task is
+        // claimed only once.
         var awaitsFirst = status.State == TaskState.Pending || (status.State == TaskState.RetryWait && task.IsControl);
         if (awaitsFirst && status.Attempt > 0) return false;
         if (!status.IsControl) return !task.IsControl || status.State is not (TaskState.Claimed or TaskState.Running);
         if (status.State != TaskState.Running && !status.State.IsTerminal()) return false;
         if (task.Tool == ControlTools.Wait) return true;
-        // A handler may have returned a child. The round of a child is a generation that its task has had.
+        // A worker's task can have a child too, if its handler returned one. A child's round must be a generation that the task has
+        // reached.
         var round = status.Detail.RetryAtUnixMs;
         return (task.Tool == ControlTools.Run || task.Need.IsForWorker) && round >= 0 && round <= status.Generation;
     }

@@ -8,11 +8,16 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>A task to open again. With <paramref name="KeepsChild"/> it goes on following its child, whose tasks are opened.</summary>
+/// <summary>
+/// A task that a manual retry reopens. If <paramref name="KeepsChild"/> is true, the task keeps its child workflow, and the failed tasks
+/// inside that child are reopened.
+/// </summary>
 internal sealed record Reopening(WorkflowCells Cells, int Task, bool NewKey, bool KeepsChild);
 
 /// <summary>
-/// Which tasks a retry by hand opens again: those asked for, the tasks that run them as children, and the handlers after them.
+/// Selects the tasks that a manual retry reopens, or finds the reason to reject the retry. The selection includes the requested or failed
+/// tasks, the ancestor tasks that run them as children, and the <c>on_failure</c> and <c>finally</c> tasks that follow them. Call
+/// <c>Select</c> first, and then read <c>Tasks</c>.
 /// </summary>
 internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
 {
@@ -21,19 +26,25 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
     private Refused? _refusal;
     private int _rolledBack;
 
-    /// <summary>The service would recognize the refunded key and charge nothing, and the order would ship.</summary>
+    /// <summary>
+    /// The rejection for a workflow that was rolled back. If it were retried, a payment service would recognize the refunded idempotency
+    /// key and charge nothing, and the order would still ship.
+    /// </summary>
     public static Refused RolledBack => new(
         RefusalReason.FailedPrecondition, FlowCodes.RolledBack,
         "Its effects were rolled back, so its tasks cannot run again. Submit it anew, with another idempotency key.");
 
-    /// <summary>The tasks of <c>on_failure</c> that have succeeded, and now have another end to answer.</summary>
+    /// <summary>
+    /// The paths of the selected <c>on_failure</c> tasks that have already succeeded. The user is warned, because they may have undone
+    /// something.
+    /// </summary>
     public IEnumerable<string> AnsweredFailures => Tasks
         .Where(static one => one.Cells.Definition!.Tasks[one.Task].Flow.Section == Section.OnFailure)
         .Where(static one => one.Cells.Run![one.Task] == TaskState.Succeeded).Select(static one => one.Cells.PathOf(one.Task));
 
     public IEnumerable<Reopening> Tasks => _chosen.Values;
 
-    /// <summary>Why there is no retry; null where <see cref="Tasks"/> has it.</summary>
+    /// <summary>Fills <see cref="Tasks"/> and returns null, or returns the reason to reject the retry.</summary>
     public Refused? Choose()
     {
         if (command.Task.Length == 0) AddFailed(target);
@@ -42,7 +53,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (_chosen.Count == 0 && _rolledBack > 0) _refusal ??= RolledBack;
         if (_chosen.Count == 0 && _refusal is null)
             Refuse("NOTHING_TO_RETRY", command.Task.Length == 0 ? WhyNoneFailed() : "The task has not run.");
-        // What they were decided on is copied, in the one record.
+        // A task that keeps its child needs a copy of its recorded inputs, and all copies must fit into one log record.
         var copied = Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
         if (copied > WorkflowLimits.TasksMax) Refuse("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         return _refusal;
@@ -55,7 +66,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
             ? $"All failures were tolerated. To retry them, name their loop, group or stage: --task {parent.PathOf(task)}"
             : "No task has failed. To run one again, name it.";
 
-    // The failure that is left would stop the tasks at once, and undo even what a cancel was told to keep.
+    // In a saga, a failure that isn't retried would stop the reopened tasks immediately and start a rollback. That would even compensate
+    // the effects that a cancellation was told to keep.
     private void RefuseWhatLeavesSagaFailed()
     {
         foreach (var tasks in Tasks.GroupBy(static one => one.Cells).Where(static tasks => IsStoppedSaga(tasks.Key)))
@@ -84,6 +96,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (command.WithDependents) AddDependents(cells, task);
     }
 
+    // Selects the failed and cancelled tasks of a workflow and its children. Returns true if it has selected any.
     private bool AddFailed(WorkflowCells cells)
     {
         var (run, before) = (cells.Run!, _chosen.Count);
@@ -99,7 +112,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         return _chosen.Count > before;
     }
 
-    // All of its child's tasks succeeded, and that was not enough.
+    // Without a majority, the child's tasks have succeeded but disagree. There is nothing to retry in that child, so a new one is needed.
     private static bool NeedsNewChild(WorkflowCells cells, int task) => cells.StatusOf(task)!.Detail.Failure.Code == FlowCodes.NoMajority;
 
     private void AddDependents(WorkflowCells cells, int first)
@@ -133,7 +146,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         else Refuse("SUPERSEDED", "Its parent does not follow this child any more: retry the parent.");
     }
 
-    // They have another end to answer. One that succeeded has had its effect, and is to have another.
+    // Cleanup tasks must run again for the workflow's new outcome. One that has succeeded has had its effect, so it needs a new idempotency
+    // key.
     private void AddHandlers(WorkflowCells cells)
     {
         if (!_withHandlers.Add(cells.Id)) return;
@@ -141,7 +155,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
             Add(cells, task.Index, command.NewKey || cells.Run![task.Index] == TaskState.Succeeded);
     }
 
-    // The handlers of a workflow that was rolled back may run again.
+    // Also counts the task if it was rolled back. Cleanup tasks are exempt, so they may run again after a rollback.
     private bool IsRolledBack(WorkflowCells cells, int task)
     {
         if (cells.Effects is not { } book || cells.CleansUp(cells.Definition!.Tasks[task])) return false;

@@ -2,42 +2,56 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>What the planner of a run keeps to save work. All of it can be made anew from the cells.</summary>
+/// <summary>
+/// The in-memory indexes that the planner keeps for one run, to avoid repeated work. Nothing here is stored or replicated, and all of it
+/// can be rebuilt from the run's cells.
+/// </summary>
 internal sealed class RunMemory
 {
-    /// <summary>What tells the elements of a loop apart.</summary>
+    /// <summary>
+    /// For a loop, the hash that identifies each element. The idempotency keys of the element's tasks are derived from it.
+    /// </summary>
     public ulong[]? ElementKeys { get; set; }
 
-    /// <summary>The children that have not ended, each behind the task that started it.</summary>
+    /// <summary>The unfinished child workflows, ordered by the task that started them.</summary>
     public SortedSet<(int Task, WorkflowId Id)> Children => field ??= [];
 
-    /// <summary>Of a top-level workflow: those of its tree whose tasks its pause holds back.</summary>
+    /// <summary>For a top-level workflow, the workflows in its tree whose tasks are blocked by its pause.</summary>
     public SortedSet<WorkflowId> Paused => field ??= [];
 
-    /// <summary>Of a loop: the workflows below each task that wait for its element to get a place. Null until one does.</summary>
+    /// <summary>
+    /// For a loop, the descendant workflows of each task that wait until the loop admits that task's element. Null until one has to wait.
+    /// </summary>
     public Dictionary<int, SortedSet<WorkflowId>>? Held { get; set; }
 
-    /// <summary>The order of its history, as of the latest change in its tree.</summary>
+    /// <summary>The sorted entries of the workflow's history, with the latest version in its tree at the time of sorting.</summary>
     public (long Version, History.HistoryMark[] Marks) History { get; set; }
 
-    /// <summary>Of a child: its version and its task's status when the two were last compared.</summary>
+    /// <summary>
+    /// For a child workflow, its version and the timestamp of its parent task's status when the planner last compared the two.
+    /// </summary>
     public (long Version, ulong Status) Compared { get; set; }
 
-    /// <summary>Of a top-level workflow: the waits of its tree, by the hash of the event's name.</summary>
+    /// <summary>For a workflow that stores events, the waits in its tree, by the hash of the event's name.</summary>
     public Dictionary<ulong, SortedSet<(WorkflowId Workflow, int Task)>> Listeners => field ??= [];
 
     /// <summary>
-    /// The names of events that listeners were not told of. Null while waits that have ended may be missing among those.
+    /// The name hashes of the events that haven't been delivered to <c>Listeners</c> yet. Null if <c>Listeners</c> may be missing finished
+    /// waits, in which case the whole tree is searched.
     /// </summary>
     public SortedSet<ulong>? NewEvents { get; set; }
 
-    /// <summary>Of a top-level workflow: the tasks of its tree. Unless exact, those of past rounds may be among them.</summary>
+    /// <summary>
+    /// For a top-level workflow, the number of tasks in its tree. Unless it is exact, it may include the tasks of earlier rounds.
+    /// </summary>
     public (int Count, bool IsExact)? Tree { get; set; }
 
-    /// <summary>The stamp from which its timeout counts, where that was in the future, and when it was first seen.</summary>
+    /// <summary>
+    /// If the workflow's timeout counts from a timestamp in the future, that timestamp and the time at which this node first saw it.
+    /// </summary>
     public (ulong Stamp, long Ticks) SeenAhead { get; set; }
 
-    /// <summary>Another node may have planned meanwhile.</summary>
+    /// <summary>Discards the values that are outdated if another node has planned the run in the meantime.</summary>
     public void Invalidate() => (NewEvents, Tree) = (null, null);
 
     public void OnEvent(ulong name) => NewEvents?.Add(name);

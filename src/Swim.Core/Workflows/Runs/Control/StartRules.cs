@@ -7,14 +7,15 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// Whether a task may start or is skipped, by how the others have ended. Keeps counts, so that an end costs one step for each task that
-/// waits for it. <paramref name="review"/> is told of each task for which the answer may have changed.
+/// Decides whether a task may start, must wait or is skipped, based on the outcomes of the other tasks in its workflow. It keeps counts for
+/// each task, so that a finished task costs one step per dependent. It calls <paramref name="review"/> for each task whose decision may
+/// have changed. Each <c>RunState</c> has one instance.
 /// </summary>
 internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definition, Dependents dependents, Action<int> review)
 {
     private readonly Ending[] _endings = new Ending[definition.Tasks.Count];
 
-    // Of each task: the dependencies that its rule counts, and those that it names.
+    // For each task, the outcomes of the dependencies that its start rule counts, and of the tasks whose values it refers to.
     private readonly Tally[] _counted = new Tally[definition.Tasks.Count];
     private readonly Tally[] _named = new Tally[definition.Tasks.Count];
     private readonly Tally[] _sections = new Tally[(int)Section.Finally + 1];
@@ -23,20 +24,26 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
 
     public Elements Elements { get; } = new(definition);
 
-    /// <summary>The handlers wait for the undos.</summary>
+    /// <summary>
+    /// The workflow's compensation state, or null. Tasks in <c>on_failure</c> and <c>finally</c> wait until the compensations have
+    /// finished.
+    /// </summary>
     public EffectBook? Effects { get; init; }
 
-    /// <summary>The tasks outside <c>on_failure</c> and <c>finally</c>.</summary>
+    /// <summary>The outcomes of the main tasks, which are those outside <c>on_failure</c> and <c>finally</c>.</summary>
     public Tally Main => _sections[(int)Section.Tasks];
 
     public bool HasMainEnded => Main.Ended == _mainCount;
 
     public Ending this[int task] => _endings[task];
 
-    /// <summary>True once all tasks that it names have ended.</summary>
+    /// <summary>Returns true once all tasks whose values this task refers to have finished.</summary>
     public bool HasValues(TaskDefinition task) => _named[task.Index].Ended == task.Inputs.Count;
 
-    /// <summary>Succeeded where the task may start, Open where it waits; else how it is skipped. Its condition is not looked at.</summary>
+    /// <summary>
+    /// Returns <c>Succeeded</c> if the task may start, <c>Open</c> if it must wait, and otherwise the reason why it is skipped. The task's
+    /// <c>when</c> condition isn't considered.
+    /// </summary>
     public Ending Judge(TaskDefinition task)
     {
         if (ByPlace(task) is not Ending.Succeeded and var held) return held;
@@ -44,6 +51,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         return verdict == Ending.Succeeded && !HasValues(task) ? Ending.Open : verdict;
     }
 
+    /// <summary>Records a task's outcome, and reports the tasks that the change may affect.</summary>
     public void Set(int task, Ending after)
     {
         if (_endings[task] is var before && before == after) return;
@@ -62,7 +70,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         for (var task = _mainCount; task < _endings.Length; task++) review(task);
     }
 
-    // A skip by a condition is passed on only when all have ended: until then it may turn out to be a failure.
+    // A skip by a condition propagates only after all dependencies have finished, because one of the others may still fail.
     private static Ending ByRule(TaskFlow flow, Tally tally, int total) => flow.Rule switch
     {
         StartRule.AllSucceeded or StartRule.NoneFailed when tally.Failed > 0 => Ending.Failed,
@@ -74,6 +82,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         _ => tally.Failed > 0 ? Ending.Failed : Ending.Passed,
     };
 
+    // Applies the order that follows from the task's position: sections run one after another, and so do the tasks of a sequential stage.
     private Ending ByPlace(TaskDefinition task) => task.Flow.Section switch
     {
         Section.Tasks =>
@@ -97,7 +106,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         ? HasMainEnded
         : section == Section.OnFailure && Main.Ended + _sections[(int)section].Ended == _beforeFinally;
 
-    // A task that goes on waiting is not looked at for each of those that it waits for.
+    // A dependent that continues to wait isn't reported, so it isn't derived again for each of its dependencies.
     private void Count(TaskDefinition dependent, int task, Ending before, Ending after)
     {
         var was = (Verdict: Judge(dependent), HasValues(dependent));

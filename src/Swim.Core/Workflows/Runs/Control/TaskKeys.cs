@@ -7,20 +7,21 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// The idempotency keys of tasks. In a child they come from the path of tasks, rounds and elements that leads there, never from the
-/// child's ID: two sides of a partition with different lists give the same key to the same element.
+/// Computes the idempotency keys of tasks. In a child workflow, a key is derived from the path of tasks, rounds and loop elements that
+/// leads to the task, and never from the child's ID. Two sides of a partition that loop over different lists therefore give the same
+/// element the same key.
 /// </summary>
 internal static class TaskKeys
 {
     public static ulong Of(WorkflowCells cells, int task, int generation) => cells.Lineage switch
     {
-        // Of the effect's key and nothing else, or two sides that both roll back would refund twice.
+        // A compensation's key depends only on the key of its effect. Otherwise two sides that both roll back would refund twice.
         { Covers: not 0 } undo => StableHash.Of("undo", undo.Key),
         { } lineage => StableHash.Of(lineage.Key, NameOf(cells, task), (ulong)Generations.OfKey(cells, task, generation)),
         _ => new AttemptId(cells.Id, task, Generations.OfKey(cells, task, generation), 0, 0).IdempotencyKey,
     };
 
-    /// <summary>Names a task within its tree, the same in all rounds.</summary>
+    /// <summary>Returns a hash that identifies a task within its tree, and that is the same in all rounds.</summary>
     public static ulong PathOf(WorkflowCells cells, int task) => StableHash.Of(cells.Lineage?.Path ?? 0, NameOf(cells, task));
 
     private static ulong NameOf(WorkflowCells cells, int task)
@@ -32,7 +33,8 @@ internal static class TaskKeys
         return StableHash.Of(cells.Definition.WrittenIdOf(task), element);
     }
 
-    // An element's hash, and its number among equal ones.
+    // An element's key combines the hash of its value with its position among equal values. If the elements are another child's results,
+    // the input already holds their hashes.
     private static IEnumerable<ulong> ElementKeys(ValueScope scope)
     {
         var seen = new Dictionary<ulong, ulong>();

@@ -8,15 +8,16 @@ using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>A task, and the workflow or child that has it.</summary>
+/// <summary>A task, together with the workflow or child workflow that contains it.</summary>
 internal sealed record FoundTask(WorkflowCells Cells, TaskDefinition Task)
 {
     public string Path => Cells.PathOf(Task.Index);
 }
 
 /// <summary>
-/// Finds the task that somebody names, in a workflow and its children: by its path, or by an end of it that fits no other task. A whole
-/// path costs one step for each part.
+/// Finds the task that a user names in a command, searching a workflow and its children. The name can be the task's full path, or a suffix
+/// of the path that matches no other task. A full path is resolved with one lookup per segment, whereas a suffix needs a search of the
+/// whole tree.
 /// </summary>
 internal sealed class TaskSearch
 {
@@ -32,15 +33,18 @@ internal sealed class TaskSearch
         (_top, _path, _id) = (top, path, path[(path.LastIndexOf('/') + 1)..]);
         _found = Follow() is { } direct ? [direct] : [.. top.Tree().SelectMany(ById).Take(NamedMax + 1)];
         Only = _found is [var only] ? only : null;
+
+        // The ID may name a task in a loop's body. Its copies only serve as suggestions, because the name doesn't say which element is
+        // meant.
         if (_found.Count == 0) _found = [.. top.Tree().SelectMany(Elements).Take(NamedMax + 1)];
     }
 
-    /// <summary>Null where none fits, or several.</summary>
+    /// <summary>The matching task, or null if no task or several tasks match.</summary>
     public FoundTask? Only { get; }
 
     public bool IsAmbiguous => Only is null && _found.Count > 0;
 
-    /// <summary>Why <see cref="Only"/> is null.</summary>
+    /// <summary>Returns the rejection that explains why <see cref="Only"/> is null.</summary>
     public Refused Refusal() => IsAmbiguous
         ? new(RefusalReason.FailedPrecondition, "TASK_AMBIGUOUS", $"'{_path}' does not say which task. Name one of: {Candidates()}.")
         : new(RefusalReason.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{_path}'.{Advice()}");
@@ -68,7 +72,7 @@ internal sealed class TaskSearch
     private IEnumerable<FoundTask> ById(WorkflowCells cells) =>
         cells.Definition!.Find(_id) is { } task && IsOnPath(cells) ? [new(cells, task)] : [];
 
-    // The document calls them all by one ID, without a number.
+    // Returns the copies of a loop's task in all elements. The document gives them one ID, without an element number.
     private IEnumerable<FoundTask> Elements(WorkflowCells cells) => cells.Definition!.Template?.Find(_id) is not null && IsOnPath(cells)
         ? cells.Definition.Tasks.Where(task => cells.Definition.WrittenIdOf(task.Index) == _id).Select(task => new FoundTask(cells, task))
         : [];

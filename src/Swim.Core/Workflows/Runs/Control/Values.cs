@@ -7,7 +7,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>Values that stand in no document.</summary>
+/// <summary>
+/// Creates and navigates the <c>DocumentNode</c> values that are computed while expressions are evaluated. These values don't come from a
+/// document, so their line and column are zero.
+/// </summary>
 internal static class Values
 {
     public static readonly DocumentNode Null = DocumentNode.Null(0, 0);
@@ -23,7 +26,7 @@ internal static class Values
     public static DocumentNode Map(params IEnumerable<(string Name, DocumentNode Value)> members) =>
         DocumentNode.Map([.. members.Select(static member => new DocumentMember(member.Name, 0, 0, member.Value))], 0, 0);
 
-    /// <summary>What is at the end of a path; null where a step is not there.</summary>
+    /// <summary>Returns the value at the end of a path, or null if a segment of the path doesn't exist.</summary>
     public static DocumentNode? At(this DocumentNode value, params IEnumerable<string> steps) =>
         steps.Aggregate((DocumentNode?)value, static (node, step) => node is null ? null : Step(node, step));
 
@@ -37,7 +40,7 @@ internal static class Values
     }
 }
 
-/// <summary>The results of a child's elements, each read only when somebody asks for it.</summary>
+/// <summary>A list of the results of a child workflow's elements, which reads each result only when it is accessed.</summary>
 internal sealed class ResultsOf<T>(WorkflowCells child, Func<int, T> read) : IReadOnlyList<T>
 {
     public WorkflowCells Child => child;

@@ -11,7 +11,11 @@ using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Runs.History;
 
-/// <summary>What one cell adds to the history.</summary>
+/// <summary>
+/// Translates one cell (a replicated value) into entries of its workflow's history. A cell yields up to two entries: the start of an
+/// attempt, if the cell holds the attempt's token, and the event that the cell itself records. <c>HistoryPages</c> sorts the entries of all
+/// cells.
+/// </summary>
 internal readonly struct CellStory(WorkflowCells cells, Cell cell)
 {
     private const int TextBytesMax = 1_024;
@@ -21,7 +25,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
 
     private bool IsOfTask => cell.Key.Subkey.A < (ulong)cells.Definition!.Tasks.Count;
 
-    // The stamp of the attempt's claim, where the cell has it; else 0.
+    // The timestamp of the attempt's claim if the cell contains it, and otherwise 0.
     private ulong Token => cell.Key.Kind switch
     {
         CellKind.Result when !cells.Definition!.Tasks[Task].IsReplayed => RunPayloads.Result(cell).Token,
@@ -29,6 +33,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
         _ => 0,
     };
 
+    // True if the cell's own timestamp yields an entry. Cells that would repeat what another cell reports yield none.
     private bool HasEnd => cell.Key.Kind switch
     {
         CellKind.Definition or CellKind.Event or CellKind.Intervention => true,
@@ -54,6 +59,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
         return isStart ? entry with { Timestamp = Start, Kind = HistoryKind.Started, Text = "" } : entry;
     }
 
+    // Returns true if an `AttemptEnd` cell already reports the failure in this status.
     private static bool Tells(AttemptEndValue end, TaskStatus status) => !end.Lost && end.Failure == status.Detail.Failure;
 
     private HistoryEntry? OfWorkflow() => cell.Key.Kind switch
@@ -136,7 +142,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     private HistoryEntry Whole(HistoryKind kind, string text, string? by) =>
         Entry(kind, text) with { By = by ?? "", Task = cells.IsStep ? cells.PathOf(0) : cells.Parent?.PathOf(cells.Lineage!.Task) ?? "" };
 
-    // A token stays as it was when its cell is stamped anew.
+    // Restamping can move a cell's timestamp back but leaves its token unchanged. The minimum keeps the start from following the outcome.
     private HlcTimestamp Start => new(Math.Min(Token, cell.Timestamp.Value));
 
     private HistoryEntry Entry(HistoryKind kind, string text) => new(cell.Timestamp, kind, CellPayloads.Clip(text, TextBytesMax));

@@ -6,16 +6,18 @@ using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Runs.History;
 
-/// <summary>Where an entry of the history comes from: a cell, which may tell of a start and of an end.</summary>
+/// <summary>
+/// Refers to one entry of a workflow's history by its cell. A cell can yield two entries, the start of an attempt and its outcome.
+/// </summary>
 internal readonly record struct HistoryMark(HlcTimestamp Timestamp, CellKey Cell, bool IsStart);
 
 /// <summary>
-/// The history of a tree, page by page. Nothing is stored for it: it is the cells in the order of their stamps, so replicas with the same
-/// cells tell the same.
+/// Serves <c>HistoryCommand</c>, which returns the history of a workflow and its children page by page. The history isn't stored. It is
+/// derived by sorting the cells by timestamp, so replicas with equal cells return the same history.
 /// </summary>
 internal static class HistoryPages
 {
-    // A page stays below the 4 MiB that stock clients take.
+    // Keeps a page below the 4 MiB that a default gRPC client accepts.
     private const int CharactersMax = 1_000_000;
 
     public static Reply Of(WorkflowCells cells, HistoryCommand command)
@@ -33,6 +35,8 @@ internal static class HistoryPages
         foreach (var mark in MarksOf(cells).SkipWhile(mark => mark.Timestamp <= command.After))
         {
             var isFull = entries.Count >= command.Limit || characters > CharactersMax;
+
+            // The next page starts after a timestamp, so entries with equal timestamps must stay on one page.
             if (isFull && mark.Timestamp != entries.LastOrDefault()?.Timestamp) return new HistoryShown(entries, HasMore: true);
             if (EntryOf(cells, mark) is not { } entry || !Matches(entry, command.Task)) continue;
             entries.Add(entry);
@@ -54,7 +58,7 @@ internal static class HistoryPages
 
     private static HistoryMark[] MarksOf(WorkflowCells top)
     {
-        // Also the children of past rounds, and those that were superseded.
+        // This includes the children of earlier rounds, and children that were superseded.
         var tree = top.Home!.Workflows.Where(cells => IsWithin(cells, top) && cells.Definition is not null).ToList();
         var (memory, version) = (top.Run!.Memory, tree.Max(static cells => cells.Version));
         if (memory.History.Version == version) return memory.History.Marks;

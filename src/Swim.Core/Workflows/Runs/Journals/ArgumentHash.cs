@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>Hashes the canonical input of a call, without the member that has the values of its undo and its limits.</summary>
+/// <summary>
+/// Hashes the arguments of a call that a workflow method makes, from which the call's idempotency key is derived. The <c>swim-extra</c>
+/// member of the canonical JSON is left out, because it holds the values for the call's compensation and limits instead of arguments.
+/// </summary>
 internal static class ArgumentHash
 {
     public static ulong Of(ReadOnlySpan<byte> input, ulong seed)
@@ -14,7 +17,7 @@ internal static class ArgumentHash
         }
         catch (JsonException)
         {
-            // No planner stores such an input, but no cell may end a node.
+            // No correct planner stores malformed JSON, but no cell may crash the node.
             return seed;
         }
     }

@@ -1,6 +1,9 @@
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>What a planner has to do for the calls of a run, by their numbers. All of it can be made anew from the cells.</summary>
+/// <summary>
+/// Tracks the planner's pending work for the calls (steps) of one workflow method run. Each call runs as a child workflow, and is
+/// identified here by its step number. Nothing here is stored, and all of it can be rebuilt from the cells.
+/// </summary>
 internal sealed class CallWork
 {
     private readonly Dictionary<int, long> _endedMs = [];
@@ -11,34 +14,39 @@ internal sealed class CallWork
         foreach (var step in steps) Touch(step);
     }
 
-    /// <summary>The calls to look at, because they or their children have changed.</summary>
+    /// <summary>The calls that the planner must examine, because they or their children have changed.</summary>
     public SortedSet<int> Touched { get; } = [];
 
-    /// <summary>The calls that are closed, and whose children still run.</summary>
+    /// <summary>The calls that the method no longer awaits, but whose children are still running.</summary>
     public HashSet<int> Stopping { get; } = [];
 
-    /// <summary>The calls of workflows that have ended, each with a saga of its own that may still undo steps.</summary>
+    /// <summary>
+    /// The calls whose child workflow has finished, but whose saga may still run compensations. The value is the saga's ID.
+    /// </summary>
     public Dictionary<int, ulong> Settling { get; } = [];
 
-    /// <summary>True if no call keeps a run from ending.</summary>
+    /// <summary>True if no call prevents the run from finishing.</summary>
     public bool IsDone => Touched.Count + Stopping.Count + Settling.Count == 0;
 
-    /// <summary>The open calls whose children have ended, the earliest first.</summary>
+    /// <summary>The open calls whose children have finished, earliest first. Their results are inputs for the next decision.</summary>
     public IReadOnlyCollection<(long AtMs, int Step)> Ended => _ended;
 
-    /// <summary>How many inputs the next decision may get. It is null unless the last has left some waiting.</summary>
+    /// <summary>The maximum number of inputs for the next decision. Null unless the last decision left some inputs waiting.</summary>
     public int? InputsMax { get; set; }
 
-    /// <summary>The stopped calls that must finish their cleanup before any call made since their stop starts.</summary>
+    /// <summary>
+    /// The stopped calls that must finish their cleanup before any call made since their stop may start. <c>ClosedIn</c> is the journal
+    /// entry that stopped the call.
+    /// </summary>
     public SortedSet<(int ClosedIn, int Step)> Awaited { get; } = [];
 
-    /// <summary>Returns a stopped call that keeps this call from starting, or null.</summary>
+    /// <summary>Returns a stopped call that prevents this call from starting, or null.</summary>
     public int? FindBlocker(Step call) => Awaited.Count > 0 && Awaited.Min.ClosedIn <= call.OpenedBy.Number ? Awaited.Min.Step : null;
 
-    /// <summary>The open calls that have not started because of <see cref="Awaited"/>.</summary>
+    /// <summary>The open calls that haven't started because of <see cref="Awaited"/>.</summary>
     public SortedDictionary<int, Step> Held { get; } = [];
 
-    /// <summary>Touches the oldest held call if it may start now. Whatever blocks that call also blocks all later ones.</summary>
+    /// <summary>Touches the oldest blocked call if it may start now. Anything that blocks that call also blocks all later ones.</summary>
     public bool TryRelease()
     {
         if (Held.Values.FirstOrDefault() is not { } oldest || FindBlocker(oldest) is not null) return false;
@@ -46,6 +54,7 @@ internal sealed class CallWork
         return true;
     }
 
+    /// <summary>Marks a call for the planner to examine, and clears its earlier classification.</summary>
     public void Touch(Step step)
     {
         if (step.Child is null) return;

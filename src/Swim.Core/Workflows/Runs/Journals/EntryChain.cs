@@ -3,13 +3,22 @@ using Swim.Core.Cells.Journals;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>The terms of a run, and those entries of its journal that have arrived whole and with all before them. Some may never be firm.</summary>
+/// <summary>
+/// The consensus log of one workflow method run, as far as this node has received it. Each entry refers to its predecessor, and competing
+/// planners can create several branches. This class links the entries that have arrived completely, finds the committed branch, and tracks
+/// the highest term (Paxos ballot). A commit marker is a cell which says that a quorum has confirmed an entry. Some entries are never
+/// committed.
+/// </summary>
 internal sealed class EntryChain
 {
     private readonly WorkflowCells _root;
+
+    // The entries that have arrived completely, together with all of their predecessors. The other entries are in `_unlinked`.
     private readonly Dictionary<Subkey, JournalEntry> _linked = [];
     private readonly SortedSet<Subkey> _loose = [];
     private readonly List<JournalEntry> _firm = [];
+
+    // The commit markers whose entries haven't been assigned to the committed branch or to a lost one yet.
     private readonly SortedSet<Subkey> _unplacedMarks = [];
     private readonly SortedDictionary<Subkey, JournalEntry> _lost = [];
     private FirmEntry? _highestMark;
@@ -22,25 +31,29 @@ internal sealed class EntryChain
         foreach (var cell in kinds.SelectMany(root.OfKind)) OnCell(cell.Key);
     }
 
-    /// <summary>The highest term.</summary>
+    /// <summary>The highest term in any of the run's cells.</summary>
     public Term Term { get; private set; }
 
-    /// <summary>The entry with the highest rank, or null.</summary>
+    /// <summary>The linked entry with the highest rank, or null. It may be uncommitted.</summary>
     public JournalEntry? Head { get; private set; }
 
-    /// <summary>The branch that counts, up to its last firm entry.</summary>
+    /// <summary>The winning branch, up to its last committed entry. Entry number n is at index n - 1.</summary>
     public IReadOnlyList<JournalEntry> Firm => _firm;
 
-    /// <summary>The entries that were firm on other branches. There are none unless the agreement was broken.</summary>
+    /// <summary>
+    /// The entries that were committed on other branches. There are none unless consensus was violated, for example by lost disks.
+    /// </summary>
     public IEnumerable<JournalEntry> Lost => _lost.Values;
 
-    /// <summary>True if one of <see cref="Lost"/> has made a call or ended the run.</summary>
+    /// <summary>
+    /// True if an entry in <see cref="Lost"/> has done something irrevocable, such as making a call or finishing the run.
+    /// </summary>
     public bool HasForked { get; private set; }
 
-    /// <summary>True while an entry is known to be firm, and has not arrived.</summary>
+    /// <summary>True while the entry of the highest commit marker hasn't arrived.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>True if an entry that was firm in any term has not arrived. A forced cancel may have passed over it.</summary>
+    /// <summary>True if an entry that was committed in any term hasn't arrived. A forced cancellation may have skipped it.</summary>
     public bool LacksFirmEntry => _unplacedMarks.Count > 0;
 
     public long HeldBytes => HeldMemory.OfJournal + ((long)(_linked.Count + _loose.Count) * HeldMemory.OfJournalEntry);
@@ -55,7 +68,7 @@ internal sealed class EntryChain
         _hasNews |= key.Kind is CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk;
     }
 
-    /// <summary>Links what has arrived since the last call.</summary>
+    /// <summary>Links the entries that have arrived since the last call, and updates the committed branch.</summary>
     public EntryChain Refresh()
     {
         if (!_hasNews) return this;
@@ -81,6 +94,7 @@ internal sealed class EntryChain
         if (_highestMark is not { } highest || (mark.Rank, mark.Id).CompareTo((highest.Rank, highest.Id)) > 0) _highestMark = mark;
     }
 
+    // Makes `last` the end of the committed branch, and records the entries that other markers have committed as lost.
     private void FollowMarks(JournalEntry? last)
     {
         IsBehind = last is null;
@@ -105,7 +119,7 @@ internal sealed class EntryChain
         HasForked = false;
     }
 
-    // Goes back from an entry until it meets the firm ones.
+    // Walks back from an entry until it reaches the committed branch.
     private IEnumerable<JournalEntry> Branch(JournalEntry? entry)
     {
         for (; entry is not null && !IsFirm(entry); entry = Find(entry.PreviousKey)) yield return entry;

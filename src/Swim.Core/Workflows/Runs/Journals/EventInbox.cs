@@ -3,42 +3,46 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>The events of a run that its method has not received, and the waits for them. Names and IDs count by their hashes.</summary>
+/// <summary>
+/// Matches the events (signals) that a workflow method hasn't received yet with the method's open waits. Events of one name are delivered
+/// oldest first, and each event ID is received at most once. The run's <c>Journal</c> keeps the inbox current. Event names and IDs are
+/// represented by their hashes.
+/// </summary>
 internal sealed class EventInbox(WorkflowCells root)
 {
-    // Each event has the number of the wait that was given it, or 0 if an operator has discarded it.
+    // For each received event, the number of the wait that received it, or 0 if an operator discarded it.
     private readonly Dictionary<(ulong Name, ulong Id), int> _received = [];
     private readonly Dictionary<(ulong Name, ulong Id), ulong> _stamps = [];
     private readonly SortedDictionary<ulong, SortedSet<(ulong Stamp, ulong Id)>> _byName = [];
     private readonly Dictionary<ulong, Step> _waits = [];
 
-    // These names have a wait, and an event from before its deadline. Each stands with the stamp of its oldest event.
+    // The names that have a wait and an event from before the wait's deadline, each with the timestamp of its oldest event.
     private readonly Dictionary<ulong, ulong> _met = [];
     private readonly SortedSet<(ulong Stamp, ulong Name)> _metInOrder = [];
 
-    // These names have a wait that isn't a poll, and their oldest event came at or after its deadline.
+    // The names that have a wait other than a poll (a wait with a zero timeout), and whose oldest event arrived at or after its deadline.
     private readonly Dictionary<ulong, (long DeadlineMs, ulong Stamp)> _late = [];
     private readonly SortedSet<(long DeadlineMs, ulong Stamp, ulong Name)> _lateInOrder = [];
 
-    /// <summary>Deadlines are in the run's time, which is so far ahead of the times of events.</summary>
+    /// <summary>How far the run's time, in which deadlines are expressed, is ahead of the wall-clock times of events.</summary>
     public long AheadMs { get; set; }
 
     public int UnreceivedCount => _stamps.Count;
 
-    /// <summary>About the memory that the unreceived events take.</summary>
+    /// <summary>The approximate memory that the unreceived events use.</summary>
     public long UnreceivedBytes { get; private set; }
 
-    /// <summary>Identifies the set of unreceived events.</summary>
+    /// <summary>A hash of the set of unreceived events, which doesn't depend on their order.</summary>
     public ulong UnreceivedHash { get; private set; }
 
-    /// <summary>The events that are next in line come first, because one of them may be what blocks the run.</summary>
+    /// <summary>The unreceived events. The deliverable ones come first, because one of them may be what blocks the run.</summary>
     public IEnumerable<Cell> Unreceived => Deliverable.Select(static next => next.Event)
         .UnionBy(_byName.SelectMany(named => named.Value.Select(sent => CellOf(named.Key, sent))), static cell => cell.Key);
 
     /// <summary>The events that an operator or a wait has discarded. They also count as received.</summary>
     public List<(string Name, string Id)> Discarded => field ??= [];
 
-    /// <summary>The waits that can receive an event now, each with that event, the oldest first.</summary>
+    /// <summary>The waits that can receive an event now, each with that event, oldest first.</summary>
     public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
         _metInOrder.Where(met => IsDeliverable(met.Name)).Select(met => (_waits[met.Name], CellOf(met.Name, _byName[met.Name].Min)));
 
@@ -48,7 +52,9 @@ internal sealed class EventInbox(WorkflowCells root)
 
     public bool HasReceived(string name, string id) => ReceiverOf(name, id) is not null;
 
-    /// <summary>Returns the number of the wait that was given the event, 0 if an operator has discarded it, and null otherwise.</summary>
+    /// <summary>
+    /// Returns the number of the wait that received the event, 0 if an operator discarded it, and null if it hasn't been received.
+    /// </summary>
     public int? ReceiverOf(string name, string id) =>
         _received.TryGetValue((StableHash.Of(name), StableHash.Of(id)), out var step) ? step : null;
 
@@ -58,7 +64,7 @@ internal sealed class EventInbox(WorkflowCells root)
 
     public Step? WaitFor(string name) => _waits.GetValueOrDefault(StableHash.Of(name));
 
-    /// <summary>An event has arrived. Of several copies with one ID, the earliest counts.</summary>
+    /// <summary>Adds a stored event, unless it was already received. If an ID was stored several times, the earliest copy counts.</summary>
     public void Add(Subkey key)
     {
         var (name, id, stamp) = key;
@@ -113,7 +119,8 @@ internal sealed class EventInbox(WorkflowCells root)
         Match(name);
     }
 
-    // After a clock was set back, a newer event can have an earlier time. It must not overtake one that has missed the same deadline.
+    // After a clock was set back, a newer event can have an earlier wall-clock time. It must not overtake an older event that has missed
+    // the same deadline.
     private bool IsDeliverable(ulong name)
     {
         if (!_met.TryGetValue(name, out var stamp)) return false;
@@ -121,6 +128,7 @@ internal sealed class EventInbox(WorkflowCells root)
         return _lateInOrder.GetViewBetween((deadlineMs, 0, 0), (deadlineMs, stamp, 0)).Min == default;
     }
 
+    // Reevaluates whether the oldest event with this name can complete the wait for that name.
     private void Match(ulong name)
     {
         if (_met.Remove(name, out var stamp)) _metInOrder.Remove((stamp, name));

@@ -7,8 +7,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Runs.Journals;
 
 /// <summary>
-/// Notices and reports a history with two firm branches. The whole tree halts until a person has looked, since one branch might refund
-/// what the other has shipped.
+/// Detects and reports a fork: a workflow method's journal in which two different branches were committed. That can only happen if
+/// consensus is violated, for example by lost disks. The whole tree of workflows then halts until an operator intervenes, because one
+/// branch might refund an order that the other has shipped.
 /// </summary>
 internal static class Forks
 {
@@ -18,11 +19,11 @@ internal static class Forks
 
     extension(WorkflowCells cells)
     {
-        /// <summary>True for a run whose history has forked, and for the top-level workflow above one.</summary>
+        /// <summary>True for a run whose journal has forked, and for the top-level workflow of such a run.</summary>
         public bool HasFork => cells is { HasFirmEntry: true, Method: { } method }
             && (method.HasForked || (cells.MayHave(CellKind.ChildForked) && cells.OfKind(CellKind.ChildForked).Any()));
 
-        /// <summary>True from a fork in its tree until a forced cancel.</summary>
+        /// <summary>True from a fork in the workflow's tree until a forced cancellation resolves it.</summary>
         public bool IsHaltedByFork => cells.MethodRoot is { } root && (root.HasFork || (cells != root && cells.HasFork))
             && root.Find(CellKind.ForcedCancel, KeyOfForce(root)) is null;
     }
@@ -33,16 +34,20 @@ internal static class Forks
         + $"and end it with 'swim cancel --force {run.RootId}'. To keep effects, add --keep-effects, or use 'swim waive' first.",
         Retryable: false);
 
-    /// <summary>A forced cancel settles a fork only if that was known by then.</summary>
+    /// <summary>
+    /// Returns the subkey of the cell that records a forced cancellation. It includes whether a fork was known, so that a cancellation
+    /// doesn't resolve a fork that is discovered later.
+    /// </summary>
     public static Subkey KeyOfForce(WorkflowCells run) => new((ulong)run.Generation, run.HasFork ? 1UL : 0);
 
+    /// <summary>Returns the key of the cell in the top-level workflow which records that this child has forked.</summary>
     public static CellKey MarkOf(WorkflowCells child) => new(child.RootId, CellKind.ChildForked, new Subkey(child.Id.Place, child.Id.Content));
 
-    /// <summary>True for a child with a fork of which its top-level workflow has no mark yet.</summary>
+    /// <summary>Returns true for a forked child whose fork isn't recorded in its top-level workflow yet.</summary>
     public static bool IsUnreported(WorkflowCells child) =>
         child is { HasFork: true, Root: { } root } && root.Find(CellKind.ChildForked, MarkOf(child).Subkey) is null;
 
-    /// <summary>Adds the first calls of each branch to the merge report of a run.</summary>
+    /// <summary>Adds the first calls of each branch to the run's merge report, if the run has forked.</summary>
     public static MergeReport AddTo(MergeReport report, WorkflowCells run)
     {
         if (!run.HasFork) return report;

@@ -3,34 +3,38 @@ using Swim.Core.Cells.Journals;
 
 namespace Swim.Core.Runs.Journals;
 
+/// <summary>The stages in which a planner hands a workflow method's run over to its successor, in order.</summary>
 internal enum HandoverStage : byte
 {
-    /// <summary>The planner writes the successor and copies the signals, and then has a quorum confirm them.</summary>
+    /// <summary>The planner writes the successor and copies the unreceived signals to it. A quorum then confirms those writes.</summary>
     Copying,
 
-    /// <summary>The planner writes the links to the successor, and then has a quorum confirm them.</summary>
+    /// <summary>The planner writes the links to the successor. A quorum then confirms those writes.</summary>
     Linking,
 
-    /// <summary>The old run may finish. Nobody would write a lost link after that.</summary>
+    /// <summary>The old run may finish. It must not finish earlier, because no planner would then rewrite a lost link.</summary>
     Done,
 }
 
-/// <summary>A planner's progress in handing a run over to its successor. Each term starts from the beginning.</summary>
+/// <summary>
+/// A planner's progress in handing a workflow method's run over to its successor, after the method has continued as a new run. The progress
+/// is only kept in memory, so each new term (a planner's period of leadership for the run) starts from the beginning.
+/// </summary>
 internal sealed class Handover(Term term, EventInbox inbox)
 {
     public Term Term => term;
 
     public HandoverStage Stage { get; set; }
 
-    /// <summary>The keys of the signals that are still to be copied, oldest first.</summary>
+    /// <summary>The keys of the signals that remain to be copied, oldest first.</summary>
     public Queue<Subkey> Uncopied { get; } = new(inbox.Unreceived.Select(static cell => cell.Key.Subkey).OrderBy(static key => key.C));
 
-    /// <summary>Identifies all signals that are copied in this term.</summary>
+    /// <summary>The hash of all signals that are copied in this term.</summary>
     public ulong SignalsHash { get; } = inbox.UnreceivedHash;
 
-    /// <summary>True while a confirmation or a read of history files is in progress.</summary>
+    /// <summary>True while a quorum confirmation or a read of history files is in progress.</summary>
     public bool IsWaiting { get; set; }
 
-    /// <summary>How many reads of history files have failed.</summary>
+    /// <summary>The number of reads of history files that have failed.</summary>
     public int FailedReads { get; set; }
 }

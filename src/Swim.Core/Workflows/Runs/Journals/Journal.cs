@@ -7,8 +7,9 @@ using Swim.Core.Runs.Control;
 namespace Swim.Core.Runs.Journals;
 
 /// <summary>
-/// What the firm decisions of a run come to: its steps, its status and its end. Each decision is read once. Design:
-/// docs/internals/workflow-methods.md.
+/// The state of a workflow method's run, built by applying its committed decisions in order: its steps, its signals, its status and its
+/// outcome. A decision records one resumption of the method, with the inputs that it received and the commands that it issued. Each
+/// decision is applied once. See docs/internals/workflow-methods.md.
 /// </summary>
 internal sealed class Journal
 {
@@ -34,40 +35,44 @@ internal sealed class Journal
     /// <summary>The idempotency key of the run.</summary>
     public ulong Key { get; }
 
-    /// <summary>The last firm entry, or null.</summary>
+    /// <summary>The last committed entry that was applied, or null.</summary>
     public JournalEntry? Tail { get; private set; }
 
-    /// <summary>True while an entry is known to be firm, and has not arrived.</summary>
+    /// <summary>True while an entry is known to be committed, but hasn't arrived.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>The firm decisions, without those that a retry has made void.</summary>
+    /// <summary>The committed decisions, excluding those that a manual retry has made void.</summary>
     public IReadOnlyList<JournalEntry> Decisions => _decisions;
 
-    /// <summary>Counts the decisions, void ones too, and each retry twice. The generation of the method's task follows from it.</summary>
+    /// <summary>
+    /// The number of decisions, including void ones, plus two for each retry. The generation of the method's task is derived from it.
+    /// </summary>
     public int Rounds { get; private set; }
 
-    /// <summary>The generation of the run whose retry it has answered last, or 0.</summary>
+    /// <summary>The run's generation in the latest manual retry that the journal has recorded, or 0.</summary>
     public int Generation { get; private set; }
 
-    /// <summary>The number of the last entry that has started a call or sent a reply, or 0. A retry continues from there.</summary>
+    /// <summary>The number of the last entry that started a call or sent a reply, or 0. A manual retry continues from that entry.</summary>
     public int LastCallIn { get; private set; }
 
-    /// <summary>The number of the last entry that has a reply, or 0. Unlike <see cref="LastCallIn"/>, it can be the final one.</summary>
+    /// <summary>The number of the last entry that sent a reply, or 0. Unlike <see cref="LastCallIn"/>, it can be the final entry.</summary>
     public int LastReplyIn { get; private set; }
 
-    /// <summary>The number of the entry in which the method was told that its run is to end, or null.</summary>
+    /// <summary>The number of the entry in which the method received a cancellation, or null.</summary>
     public int? CancelledIn { get; private set; }
 
-    /// <summary>The size of all decisions.</summary>
+    /// <summary>The total size of all decisions, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The time of the last decision.</summary>
+    /// <summary>The run's time at its last decision, in Unix milliseconds.</summary>
     public long TimeMs { get; private set; }
 
     /// <inheritdoc cref="Decision.Needs"/>
     public int Needs { get; private set; }
 
-    /// <summary>How far the run's time is ahead of the clocks. It is 0 unless a decision from the future has been restamped.</summary>
+    /// <summary>
+    /// How far the run's time is ahead of the wall clock. It is 0 unless an operator has restamped a decision whose time was in the future.
+    /// </summary>
     public long AheadMs => Inbox.AheadMs;
 
     public IReadOnlyList<Step> Steps => _steps;
@@ -76,36 +81,38 @@ internal sealed class Journal
 
     public IEnumerable<Step> OpenSteps => _open.Select(number => _steps[number - 1]);
 
-    /// <summary>The open waits that have a deadline, the earliest first.</summary>
+    /// <summary>The open waits that have a deadline, earliest first.</summary>
     public IEnumerable<Step> Timers => _timers.Select(timer => _steps[timer.Step - 1]);
 
     public long? NextDeadlineMs => _timers.Count > 0 ? _timers.Min.DeadlineMs : null;
 
     public EventInbox Inbox { get; }
 
-    /// <summary>The JSON that the method has published last. It is empty until then.</summary>
+    /// <summary>The status that the method last published, as JSON. It is empty until the method publishes one.</summary>
     public ReadOnlyMemory<byte> Status { get; private set; }
 
-    /// <summary>True once the method was told that its run is to end.</summary>
+    /// <summary>True once the method has received a cancellation.</summary>
     public bool IsCancelled => CancelledIn is not null;
 
-    /// <summary>The command with which the method has ended, or null.</summary>
+    /// <summary>The command with which the method finished, or null.</summary>
     public DecisionCommand? End { get; private set; }
 
-    /// <summary>The ID of the run that the method continues as, or null. It follows from the final decision alone.</summary>
+    /// <summary>The ID of the run that the method continues as, or null. It is derived from the final decision alone.</summary>
     public WorkflowId? Successor { get; private set; }
 
-    /// <summary>What the planner has to do for the calls. It is null on other owners, and once another node may have planned.</summary>
+    /// <summary>
+    /// The planner's pending work for the calls. Null on other owners, and whenever another node may have planned the run in between.
+    /// </summary>
     public CallWork? Work { get; set; }
 
     public long HeldBytes => _stepBytes + Status.Length + (End?.Json.Length ?? 0) + ((long)_root.EventCount * HeldMemory.OfJournalEvent);
 
     public Step? FindStep(int number) => number > 0 && number <= _steps.Count ? _steps[number - 1] : null;
 
-    /// <summary>Returns how many decisions there are up to and including that one, or null if it is none of them.</summary>
+    /// <summary>Returns the position, starting at 1, of the decision with this ID. Returns null if it isn't in <c>Decisions</c>.</summary>
     public int? PositionOf(ulong decision) => _positions.TryGetValue(decision, out var position) ? position : null;
 
-    /// <summary>Returns the reply to the event of a wait, or null.</summary>
+    /// <summary>Returns the method's reply to the request that a wait received, or null.</summary>
     public RequestReply? ReplyOf(int step)
     {
         if (FindStep(step) is not { RepliedIn: > 0 } wait) return null;
@@ -120,12 +127,17 @@ internal sealed class Journal
         if (key.Kind == CellKind.Event) Inbox.Add(key.Subkey);
     }
 
-    /// <summary>Takes in the entries that have become firm. Returns another journal if they lie on another branch, or go back.</summary>
+    /// <summary>
+    /// Applies the newly committed entries. Returns a new journal instead if they are on another branch, or if a retry rewinds entries that
+    /// were already applied.
+    /// </summary>
     public Journal Refresh(EntryChain chain)
     {
         IsBehind = chain.IsBehind;
         if (chain.Firm is not [.., var last] || last == Tail) return this;
         var entries = new Stack<(JournalEntry Entry, bool IsVoid)>();
+
+        // Walk backward, because a retry makes void the decisions between its rewind point and itself.
         var keptUpTo = int.MaxValue;
         for (var number = last.Number; number > (Tail?.Number ?? 0); number--)
         {
@@ -147,7 +159,7 @@ internal sealed class Journal
 
     private void Apply(StoredRetry retry)
     {
-        // A manual retry may reopen calls, whereas a discard leaves them as they are.
+        // A manual retry may reopen calls, whereas discarding a signal leaves them unchanged.
         if (retry.Discarded.Count == 0) Work = null;
         Rounds += 2;
         Generation = Math.Max(Generation, retry.Generation);
@@ -165,7 +177,7 @@ internal sealed class Journal
         TimeMs = Math.Max(TimeMs, decision.TimeMs);
         Inbox.AheadMs = Math.Max(AheadMs, TimeMs - _root.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
 
-        // The method ignores the input of a step that it has cancelled earlier in this decision.
+        // Cancellations are applied first, because the method ignores the input of a step that it cancelled earlier in this decision.
         foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) Stop(cancel.Step);
         foreach (var input in decision.Inputs) Apply(entry, input);
         for (var at = 0; at < decision.Commands.Count && End is null; at++) Apply(entry, decision.Commands[at], at);
@@ -194,7 +206,7 @@ internal sealed class Journal
         if (command.Kind == CommandKind.Cancel) Stop(command.Step);
         if (command.Kind == CommandKind.Status) Status = command.Json;
 
-        // The first reply stands. Changed code may reply again, because a replay doesn't compare replies.
+        // The first reply counts. Changed code may reply again, because a replay doesn't compare replies.
         if (command.Kind == CommandKind.Reply && FindStep(command.Step) is { RepliedIn: 0 } wait)
         {
             wait.RepliedIn = LastReplyIn = entry.Number;
@@ -206,7 +218,8 @@ internal sealed class Journal
         while (_open.Count > 0) Stop(_open.Min);
     }
 
-    // A key comes from what is called, and not from the step's number. So it is the same on every branch, and after a restore.
+    // A call's idempotency key is derived from its name, its arguments and the number of equal calls before it, and not from the step's
+    // number. It is therefore the same on every branch, and after a restore.
     private Step StepOf(JournalEntry entry, DecisionCommand command, int index)
     {
         if (command.Kind == CommandKind.Wait) return new Step(command, entry, index);

@@ -8,7 +8,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>Serves the reads of a journal. They show only what is firm.</summary>
+/// <summary>
+/// Serves the commands that read a workflow method's run: its journal, its steps and its status. The replies contain only committed
+/// decisions, so a node that is missing one rejects the command instead.
+/// </summary>
 internal static class JournalViews
 {
     public static readonly Refused NoMethod =
@@ -74,8 +77,11 @@ internal static class JournalViews
         };
     }
 
-    /// <summary>Returns the effects with an undo whose success was never seen by a run that succeeded, or by its child methods.</summary>
-    /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to it.</remarks>
+    /// <summary>
+    /// Returns the stray effects of a successful run and its child methods. A stray effect comes from a step with a compensation that
+    /// succeeded after its method had stopped waiting for it, so nothing compensates it.
+    /// </summary>
+    /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to that run.</remarks>
     public static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> StrayEffectsOf(WorkflowCells root)
     {
         if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: WorkflowState.Succeeded, Effects: { } book }) return [];
@@ -98,7 +104,7 @@ internal static class JournalViews
         if (givenUp.Count == 0) yield break;
         foreach (var effect in saga.Effects.Where(static effect => effect is { IsDone: true, Standing: EffectStanding.Owed }))
         {
-            // A step's own effect is found without its child, which may arrive after the run's summary was made.
+            // The effect of a step itself is found without the step's child workflow, which may arrive after the run's summary was built.
             var id = effect.Source!.Workflow;
             while (root.Home!.Find(id)?.Lineage?.Parent != root.Id && root.Relative(id)?.Parent is { } parent) id = parent.Id;
             if (givenUp.TryGetValue(id, out var step)) yield return (step, effect);

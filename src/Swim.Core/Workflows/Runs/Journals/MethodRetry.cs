@@ -8,14 +8,14 @@ using Swim.Core.Runs.Sagas;
 namespace Swim.Core.Runs.Journals;
 
 /// <summary>
-/// Says what a retry by hand means for the run of a workflow method. It continues from the last decision that made a call. Going further
-/// back would repeat calls with other arguments.
+/// Decides whether a workflow method's run can be retried manually, and which of its child workflows the retry reopens. A retry rewinds the
+/// journal to the last decision that made a call. Rewinding further could repeat calls with different arguments.
 /// </summary>
 internal static class MethodRetry
 {
     private const string Anew = "Enqueue a new run, with another key.";
 
-    /// <summary>Returns why the tree of a method cannot take this command, or null.</summary>
+    /// <summary>Returns the reason why a workflow in a method's tree can't be retried with this command, or null if it can.</summary>
     public static Refused? WhyNot(WorkflowCells cells, RetryCommand command) => cells switch
     {
         { Lineage: not null } => Refuse("IS_CHILD", $"A step is retried with its run: swim retry {cells.RootId}"),
@@ -28,7 +28,7 @@ internal static class MethodRetry
         _ => WhyNot(cells),
     };
 
-    /// <summary>Returns why the journal of a run that has ended cannot go back, or null.</summary>
+    /// <summary>Returns the reason why the journal of a finished run can't be rewound, or null if it can.</summary>
     public static Refused? WhyNot(WorkflowCells run)
     {
         var journal = run.Method!.Journal;
@@ -50,7 +50,9 @@ internal static class MethodRetry
             .FirstOrDefault(static refusal => refusal is not null);
     }
 
-    /// <summary>Returns the children without a success whose ends the method had not seen at its last call.</summary>
+    /// <summary>
+    /// Returns the children that finished without success, and whose outcome the method hadn't yet received when it made its last call.
+    /// </summary>
     public static IEnumerable<WorkflowCells> ChildrenToReopen(WorkflowCells run)
     {
         var journal = run.Method!.Journal;

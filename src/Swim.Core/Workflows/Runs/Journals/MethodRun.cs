@@ -8,7 +8,11 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>What is derived for the run of a workflow method. Each part is made when somebody asks, since lists need none of them.</summary>
+/// <summary>
+/// The in-memory state of one run of a workflow method: its consensus log (<c>Chain</c>), the <c>Journal</c> that follows from the
+/// committed entries, and the planner's notes about the run. The method is a single task, whose attempts are its decisions. The chain and
+/// the journal are built on first use, because lists need neither.
+/// </summary>
 internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
 {
     private EntryChain? _chain;
@@ -20,10 +24,10 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
 
     public Journal Journal => _journal = (_journal ?? new Journal(root, task.Index)).Refresh(Chain);
 
-    /// <summary>The journal, or null if nobody has needed it here yet.</summary>
+    /// <summary>The journal, or null if it hasn't been needed on this node yet.</summary>
     public Journal? JournalIfRead => _journal is null ? null : Journal;
 
-    /// <summary>Why the run is blocked, or null. A failed decision counts until its next attempt begins.</summary>
+    /// <summary>The reason why the run is blocked, or null. A failed decision blocks the run until its next attempt starts.</summary>
     public TaskFailure? Block => root.StatusOf(task.Index) switch
     {
         _ when root.IsHaltedByFork => Forks.BlockOf(root),
@@ -31,52 +35,64 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
         _ => null,
     };
 
-    /// <summary>True if its own history has forked. That takes two terms, so most runs need not be read to tell.</summary>
+    /// <summary>
+    /// True if the run's own journal has forked. A fork requires commit markers of two terms, so most runs don't need their chain to be
+    /// built.
+    /// </summary>
     public bool HasForked => (_chain is not null || root.OfKind(CellKind.FirmEntry).Skip(1).Any()) && Chain.HasForked;
 
-    /// <summary>True from a retry by hand until the journal has answered it.</summary>
+    /// <summary>True from a manual retry until the journal has recorded that retry.</summary>
     public bool IsRetryPending => root.Generation > 0 && root.Generation > Journal.Generation && !HasTaskEnded;
 
-    /// <summary>After a fork, this can be true while the journal has no end.</summary>
+    /// <summary>
+    /// True once the method's task has finished. After a fork, that can happen although the journal has no final command.
+    /// </summary>
     public bool HasTaskEnded => root.Run![task.Index].IsTerminal();
 
-    /// <summary>True once the method can receive nothing more. Its steps may still be stopping or compensating.</summary>
+    /// <summary>True once the method can receive no more inputs. Its steps may still be stopping or compensating.</summary>
     public bool HasFinished => HasTaskEnded || (Journal.End is not null && !IsRetryPending);
 
-    /// <summary>True if the method has finished, but this node lacks the decision in which it did.</summary>
+    /// <summary>True if the method has finished, but this node is missing its final decision.</summary>
     public bool LacksEnd => HasTaskEnded && Journal.End is null && !root.Root!.HasFork
         && (Journal.IsBehind || Journal.Decisions.Count > 0 || root.Run![task.Index] == TaskState.Succeeded);
 
-    /// <summary>How far this node is with the successor, as the planner. It is null until the method continues.</summary>
+    /// <summary>This planner's progress in handing the run over to its successor. Null until the method continues as a new run.</summary>
     public Handover? Handover { get; set; }
 
-    /// <summary>True from a cancel or the run's timeout until the method has been told of it.</summary>
+    /// <summary>True from a cancellation or the run's timeout until the method has received it.</summary>
     public bool IsCancelPending => root.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, End: null } && !HasTaskEnded;
 
-    /// <summary>The decision that this node has asked for last, as the planner. It is null once that can no longer be stored.</summary>
+    /// <summary>
+    /// The decision that this planner last requested from a worker. Null once the worker's response can no longer be stored.
+    /// </summary>
     public AskedDecision? Asked { get; set; }
 
-    /// <summary>The generation of the task in which this node has last stored a decision.</summary>
+    /// <summary>The generation of the method's task in which this node last stored a decision.</summary>
     public int? DecidedIn { get; set; }
 
-    /// <summary>The generation in which this node has found the run blocked, or about to continue, while a cancel was pending.</summary>
+    /// <summary>
+    /// The generation in which this node found the run blocked, or about to continue as a new run, while a cancellation was pending. In
+    /// that generation, the cancellation is delivered ahead of the other inputs.
+    /// </summary>
     public int? CancelOvertakesIn { get; set; }
 
-    /// <summary>True once this node has had the called workflows of all branches looked at, after a fork was settled.</summary>
+    /// <summary>True once this node has replanned the called workflows of all branches, after a fork was resolved.</summary>
     public bool HasWokenBranches { get; set; }
 
-    /// <summary>The workers that there were when this node last tried the method.</summary>
+    /// <summary>The workers that existed when this node last tried the method. A blocked run is retried early when they change.</summary>
     public PoolDirectory? TriedWith { get; set; }
 
-    /// <summary>Where this node has sent the last attempt. A worker there may have the run in memory.</summary>
+    /// <summary>The node and worker group that received the last attempt. A worker there may still have the run cached.</summary>
     public (NodeId Executor, long Group)? LastSentTo { get; set; }
 
-    /// <summary>The workflows of the tree whose tasks wait until this node has a term, or the method knows of a cancel.</summary>
+    /// <summary>
+    /// The workflows in the tree whose tasks are blocked until this node has a term, or until the method has received a cancellation.
+    /// </summary>
     public SortedSet<WorkflowId> Held => field ??= [];
 
     public long HeldBytes => (_chain?.HeldBytes ?? 0) + (_journal?.HeldBytes ?? 0);
 
-    /// <summary>Returns true for a cell that may give the planner something to do.</summary>
+    /// <summary>Updates the chain and the journal. Returns true if the cell may give the planner something to do.</summary>
     public bool OnCell(in CellKey key)
     {
         _chain?.OnCell(key);
@@ -91,9 +107,11 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
         if (_journal?.FindStep(step) is { } call) _journal.Work?.Touch(call);
     }
 
-    /// <summary>Another node may have planned meanwhile.</summary>
+    /// <summary>Discards the planner's pending work, because another node may have planned the run in the meantime.</summary>
     public void Invalidate() => _journal?.Work = null;
 }
 
-/// <summary>An attempt of a workflow method, the term in which it was claimed, and what it was told.</summary>
+/// <summary>
+/// A decision that the planner has requested: the attempt of the method, the term in which it was claimed, and the request that was sent.
+/// </summary>
 internal sealed record AskedDecision(AttemptId Attempt, Term Term, DecisionRequest Request);

@@ -8,40 +8,45 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>Where a workflow stands in the tree of a workflow method.</summary>
+/// <summary>
+/// Extension members that locate a workflow within the tree of a workflow method. Each call that a method makes is a step, which runs as a
+/// child workflow. That child can itself be a method or a flow, with further children.
+/// </summary>
 internal static class MethodTree
 {
     extension(WorkflowCells cells)
     {
-        /// <summary>It is null unless this is the run of a workflow method.</summary>
+        /// <summary>The method's state. Null unless this workflow is the run of a workflow method.</summary>
         public MethodRun? Method =>
             DerivedRun.Of(cells).IsRestingJob || cells.Definition?.Kind != WorkflowKind.Method ? null : cells.Run!.Method;
 
-        /// <summary>The run of the workflow method to whose tree it belongs, or null.</summary>
+        /// <summary>The top-level workflow if that is the run of a workflow method, and otherwise null.</summary>
         public WorkflowCells? MethodRoot =>
             cells.Level >= JournalLimits.Level && cells.Root is { Definition.Kind: WorkflowKind.Method } root ? root : null;
 
-        /// <summary>True for a child of a workflow method.</summary>
+        /// <summary>True for a child workflow that runs a call of a workflow method.</summary>
         public bool IsStep => cells is { Lineage.Covers: 0, Level: >= JournalLimits.Level, Parent.Definition.Kind: WorkflowKind.Method };
 
-        /// <summary>True for a step that runs a workflow method or a flow. It is a saga of its own.</summary>
+        /// <summary>True for a step that runs another workflow method or a flow. Such a step is a saga of its own.</summary>
         public bool IsCalledWorkflow => cells is { Lineage.BeginsSaga: true, Definition.Group.Kind: GroupKind.Run };
 
-        /// <summary>The workflow that stores its events: the nearest called one from here upwards, or else the top-level one.</summary>
+        /// <summary>
+        /// The workflow that stores this workflow's events: the nearest called workflow from here upward, or else the top-level workflow.
+        /// </summary>
         public WorkflowCells? Mailbox =>
             cells.MethodRoot is null ? cells.Root : cells.AndAncestors().FirstOrDefault(static one => one.IsCalledWorkflow) ?? cells.Root;
 
-        /// <summary>The nearest run of a workflow method from here upwards, or null.</summary>
+        /// <summary>The nearest run of a workflow method from here upward, or null.</summary>
         public WorkflowCells? NearestRun =>
             cells.MethodRoot is null ? null : cells.AndAncestors().FirstOrDefault(static one => one.Method is not null);
 
-        /// <summary>True for a run that is to end without its code.</summary>
+        /// <summary>True for a run with a forced cancellation, which finishes it without running its code.</summary>
         public bool IsForced => cells.OfTask(CellKind.ForcedCancel, cells.Generation).Any();
 
-        /// <summary>True for the child of a call that a retry by hand has yet to open again.</summary>
+        /// <summary>True for the child of a call that a manual retry has yet to reopen.</summary>
         public bool AwaitsReopening => cells.OwnStep is { State: StepState.Open } step && cells.Generation == step.ReopenedAfter;
 
-        /// <summary>Returns the saga of a called workflow, and those of the elements in a flow.</summary>
+        /// <summary>Returns the saga of a called method, or the sagas of a called flow and its loop elements.</summary>
         public IEnumerable<ulong> OwnSagas() =>
             cells.Method is null ? cells.Tree().Where(static one => one.IsElement).Select(static one => one.SagaId) : [cells.SagaId];
 
@@ -50,28 +55,34 @@ internal static class MethodTree
             for (var one = cells; one is not null; one = one.Parent) yield return one;
         }
 
-        /// <summary>The call that this child runs. It is null while no firm decision here names the child.</summary>
+        /// <summary>The step that this child runs. Null while no committed decision on this node refers to the child.</summary>
         public Step? OwnStep =>
             cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id ? step : null;
 
-        /// <summary>True for a run that can never begin, because a rival for its key has begun.</summary>
+        /// <summary>True for a run that can never start, because another run with the same key has a committed entry.</summary>
         public bool HasLostKey => cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry;
 
-        /// <summary>Returns a limit of its tree. The run of a method may pass it by half after a cancel, so that it can clean up.</summary>
+        /// <summary>
+        /// Returns the effective value of a limit for this workflow. After a cancellation, a method's run may exceed its limits by half, so
+        /// that it can clean up.
+        /// </summary>
         public long WithReserve(long limit) =>
             cells.MethodRoot is not null && cells.AndAncestors().Any(static one => one is { Method: not null, Phase: not WorkflowPhase.Active })
                 ? limit + (limit / 2)
                 : limit;
 
-        /// <summary>Returns the children of its calls that are here, in the order of the calls.</summary>
+        /// <summary>Returns the children of the method's calls that this node has, in the order of the calls.</summary>
         public IEnumerable<WorkflowCells> StepChildren() =>
             cells.Method?.Journal.Steps.Select(step => step.Child is { } id ? cells.Child(id) : null).OfType<WorkflowCells>() ?? [];
 
-        /// <summary>Returns the children of its open calls that are here.</summary>
+        /// <summary>Returns the children of the method's open calls that this node has.</summary>
         public IEnumerable<WorkflowCells> OpenStepChildren() =>
             cells.Method?.Journal.OpenSteps.Select(step => step.Child is { } id ? cells.Child(id) : null).OfType<WorkflowCells>() ?? [];
 
-        /// <summary>Returns the result that the method has received from this child, if that is not the one with this fingerprint.</summary>
+        /// <summary>
+        /// Returns the result that the method received from this child. Returns null if it received none, or if that result has the given
+        /// fingerprint.
+        /// </summary>
         public ReadOnlyMemory<byte>? ReceivedResultUnless(ulong hash)
         {
             if (cells.OwnStep is not { Result: { } result } step || result.Hash == hash) return null;

@@ -8,31 +8,34 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>What people are told of a workflow method's run. No text costs more for a longer journal.</summary>
+/// <summary>
+/// Builds the text that users see about a workflow method's run, such as step names, progress and history lines. No text takes longer to
+/// build for a longer journal.
+/// </summary>
 internal static class MethodWords
 {
     private const string StepPrefix = "step-";
     private const int OpenNamedMax = 3;
     private const int DecidedNamedMax = 8;
 
-    /// <summary>Returns the name by which commands take a step as their task.</summary>
+    /// <summary>Returns a step's name, such as <c>step-3</c>, which commands accept in place of a task's name.</summary>
     public static string PathOf(int step) => FormattableString.Invariant($"{StepPrefix}{step}");
 
     /// <summary>Returns the path of a step from the top-level workflow.</summary>
     public static string PathOf(WorkflowCells run, int step) => run.IsStep ? $"{run.PathOf(0)}/{PathOf(step)}" : PathOf(step);
 
-    /// <summary>Returns the step of a run that has this path, or null.</summary>
+    /// <summary>Returns the run's step with this name, or null.</summary>
     public static Step? FindStep(WorkflowCells root, string path) =>
         NumberOf(path) is > 0 and var number ? root.Method?.Journal.FindStep(number) : null;
 
-    /// <summary>Returns the number in the path of a step, or 0 for another path.</summary>
+    /// <summary>Returns the number in a step's name, or 0 if the text isn't a step's name.</summary>
     public static int NumberOf(string path) =>
         path.StartsWith(StepPrefix, StringComparison.Ordinal)
         && int.TryParse(path.AsSpan(StepPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : 0;
 
-    /// <summary>The fraction stays 0, since nobody knows how many steps are to come.</summary>
+    /// <summary>Describes the run's progress. The fraction is always 0, because the total number of steps is unknown.</summary>
     public static TaskProgress ProgressOf(Journal journal)
     {
         var ended = $"{journal.Steps.Count - journal.OpenCount} of {journal.Steps.Count} steps ended";
@@ -45,7 +48,7 @@ internal static class MethodWords
         return new TaskProgress(0, CellPayloads.Clip(text, TaskProgress.MessageBytesMax));
     }
 
-    /// <summary>Returns what completes "waits for".</summary>
+    /// <summary>Describes what a step waits for, as a phrase that can follow "waits for".</summary>
     public static string Awaited(Step step) => step.Child is null ? OfWait(step.Name, step.DeadlineMs) : step.Name;
 
     public static string Where(Step step) => step.Source.Length == 0 ? "" : $" ({step.Source})";
@@ -54,7 +57,7 @@ internal static class MethodWords
         ? $"{block.Code}: {block.Message}"
         : $"{block.Code}: {block.Message.TrimEnd('.')}. Nothing is lost: correct the cause, and the run continues when the workers change.";
 
-    /// <summary>Returns a warning for a run past half of a limit, or null.</summary>
+    /// <summary>Returns a warning for a run that has used more than half of a journal limit, and otherwise null.</summary>
     public static string? OfSize(Journal journal) => !IsLarge(journal)
         ? null
         : $"It has used {journal.Steps.Count} of {JournalLimits.StepsMax} steps and {journal.Bytes >> 20} of {JournalLimits.BytesMax >> 20} MiB "
@@ -63,7 +66,7 @@ internal static class MethodWords
     public static bool IsLarge(Journal journal) =>
         journal.Steps.Count > JournalLimits.StepsMax / 2 || journal.Bytes > JournalLimits.BytesMax / 2;
 
-    /// <summary>Returns the line that a decision has in the history.</summary>
+    /// <summary>Returns the line that represents a decision in the history.</summary>
     public static string Of(Decision decision)
     {
         var (inputs, commands) = (decision.Inputs, decision.Commands);

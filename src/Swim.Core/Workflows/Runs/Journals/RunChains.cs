@@ -7,7 +7,8 @@ using Swim.Core.Runs.Keys;
 namespace Swim.Core.Runs.Journals;
 
 /// <summary>
-/// Relates the runs of a chain, in which each run of a workflow method has continued as the next. Design: docs/internals/entities.md.
+/// Extension members that relate the runs of a chain. A workflow method that runs indefinitely continues as a new run, its successor, and
+/// those runs form a chain. Each run links to the next, and the first run also links to the newest. See docs/internals/entities.md.
 /// </summary>
 internal static class RunChains
 {
@@ -22,13 +23,15 @@ internal static class RunChains
         /// <summary>Gets the link to the next run, or null until the handover to that run is complete.</summary>
         public SuccessorLink? NextRun => run.Link(SuccessorLink.Next);
 
-        /// <summary>Gets the latest run of the chain that this node can name without a history file, or null if that is this run.</summary>
+        /// <summary>
+        /// Gets the latest run of the chain that this node can find without reading a history file, or null if that is this run.
+        /// </summary>
         public SuccessorLink? NewestRun => new[] { run.NextRun, run.Link(SuccessorLink.Newest), run.OpenSuccessor }
             .OfType<SuccessorLink>().MaxBy(static link => link.Number);
 
         /// <summary>
         /// Gets the newest run if this is the first run of a chain, and the newest may still exist. The first run holds the key, so
-        /// deleting it earlier would let a second chain start.
+        /// deleting it before the newest run would allow a second chain to start.
         /// </summary>
         public WorkflowId? OutlivingRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.Home is { } bucket
             && bucket.Forgotten.Find(newest) is null && (bucket.Find(newest) is not null || bucket.MustLoad(newest.Place))
@@ -36,22 +39,22 @@ internal static class RunChains
                 : null;
 
         /// <summary>
-        /// Gets whether this is a first run whose newest run seems gone, although that may be due to writes that this node hasn't received.
-        /// A link can arrive before its run, and a run's tombstone can arrive before the link to a later run.
+        /// Gets whether this is a first run whose newest run seems to be deleted, although this node may only be missing some writes. A
+        /// link can arrive before its run, and a run's tombstone can arrive before the link to a later run.
         /// </summary>
         public bool MayLackNewestRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.Home is { } bucket
             && (bucket.Forgotten.Find(newest) is { Dot: var deletion }
                 ? deletion.Seq > bucket.Context.SeenUpTo(deletion.Writer)
                 : run.OfKind(CellKind.Successor).Any(link => link.Timestamp >= bucket.Forgotten.Floor));
 
-        /// <summary>Gets what a view shows of the chain, or null if the run has neither a predecessor nor a successor.</summary>
+        /// <summary>Gets the chain as a view shows it, or null if the run has neither a predecessor nor a successor.</summary>
         public RunChain? ChainView => run.IsSuccessor || run.NextRun is not null
             ? new RunChain(
                 run.RunNumber, run.FirstRunId, run.IsSuccessor ? run.Submission!.Terms?.After : null, run.NextRun?.Id,
                 run.NewestRun?.Id ?? run.Id)
             : null;
 
-        /// <summary>Gets the latest successor of the run that is open and has been released, or null.</summary>
+        /// <summary>Gets the latest later run of the chain that is open and has been released to start, or null.</summary>
         private SuccessorLink? OpenSuccessor => run.NextRun is null ? null : run.OthersOfKey()
             .Where(other => other.FirstRunId == run.FirstRunId && other.RunNumber > run.RunNumber && !other.AwaitsParent)
             .Select(static other => new SuccessorLink(other.Id, other.RunNumber)).LastOrDefault();

@@ -4,31 +4,35 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Journals;
 
+/// <summary>The state of a step, as the workflow method has seen it.</summary>
 internal enum StepState : byte
 {
     Open,
 
-    /// <summary>The method was told its result, its event or its deadline.</summary>
+    /// <summary>The method has received the step's result, its event or its deadline.</summary>
     Succeeded,
 
-    /// <summary>The method was told its failure.</summary>
+    /// <summary>The method has received the step's failure.</summary>
     Failed,
 
-    /// <summary>The method has cancelled it, or has ended without it.</summary>
+    /// <summary>The method has cancelled the step, or has finished without waiting for it.</summary>
     Stopped,
 }
 
-/// <summary>A call or a wait of a workflow method. Its values stay in the cells.</summary>
+/// <summary>
+/// A call or a wait that a workflow method has started. The <c>Journal</c> creates and updates steps as it applies decisions. Arguments and
+/// results aren't kept here, but are read from the journal's cells when needed.
+/// </summary>
 internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int commandIndex)
 {
     public int Number { get; } = command.Step;
 
-    /// <summary>The tool of a call, or the event of a wait. It is empty for a delay.</summary>
+    /// <summary>The tool of a call, or the event name of a wait. It is empty for a delay.</summary>
     public string Name { get; } = command.Name;
 
     public string Source { get; } = command.Source;
 
-    /// <summary>When a wait ends at the latest, or 0.</summary>
+    /// <summary>The time at which a wait ends at the latest, in Unix milliseconds, or 0 if there is no deadline.</summary>
     public long DeadlineMs { get; } = command.Kind == CommandKind.Wait ? command.DeadlineMs : 0;
 
     /// <inheritdoc cref="DecisionCommand.IsApproval"/>
@@ -44,36 +48,38 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <inheritdoc cref="DecisionCommand.WaitsForStop"/>
     public bool WaitsForStop { get; } = command.WaitsForStop;
 
-    /// <summary>The workflow that runs a call. It is null for a wait.</summary>
+    /// <summary>The child workflow that runs a call. Null for a wait.</summary>
     public WorkflowId? Child { get; init; }
 
-    /// <summary>The idempotency keys of its child are made from this.</summary>
+    /// <summary>The value from which the idempotency keys in the call's child workflow are derived.</summary>
     public ulong Key { get; init; }
 
     /// <summary>The generation of the run in which the call was made.</summary>
     public int Generation { get; init; }
 
-    /// <summary>A retry by hand wants its child to begin again, while that is in this generation.</summary>
+    /// <summary>
+    /// Set by a manual retry to the generation of the call's child. The child must be reopened as long as it is still in that generation.
+    /// </summary>
     public int? ReopenedAfter { get; set; }
 
-    /// <summary>The number of the entry that has closed it, or 0.</summary>
+    /// <summary>The number of the journal entry that closed the step, or 0 while the step is open.</summary>
     public int ClosedIn { get; set; }
 
     public StepState State { get; set; }
 
-    /// <summary>The entry in which the method has received the result of a call, and the fingerprint of that result.</summary>
+    /// <summary>The journal entry in which the method received the call's result, and the fingerprint of that result.</summary>
     public (JournalEntry Entry, ulong Hash)? Result { get; set; }
 
-    /// <summary>True for a wait that was given an event, whether it has received or discarded that.</summary>
+    /// <summary>True for a wait to which an event was delivered, whether the method accepted or discarded it.</summary>
     public bool HasEvent { get; set; }
 
-    /// <summary>The number of the entry that has the reply to its event, or 0.</summary>
+    /// <summary>The number of the journal entry that contains the reply to the wait's event, or 0.</summary>
     public int RepliedIn { get; set; }
 
     /// <summary>True if that reply is an error.</summary>
     public bool HasErrorReply { get; set; }
 
-    /// <summary>True for a call that failed, and for a request that got an error.</summary>
+    /// <summary>True for a call that failed, and for a request that got an error reply.</summary>
     public bool IsShownAsFailed => State == StepState.Failed || HasErrorReply;
 
     public bool AwaitsEvent => Child is null && Name.Length > 0;

@@ -2,7 +2,10 @@ using System.Text.Json;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>Takes the member with the values of its undo and its limits out of the canonical input of a call.</summary>
+/// <summary>
+/// Extracts the arguments to display from the canonical JSON input of a workflow method's call. It removes the <c>swim-extra</c> member,
+/// which holds the values for the call's compensation and limits.
+/// </summary>
 internal static class StepArgumentJson
 {
     private static ReadOnlySpan<byte> Extra => "swim-extra"u8;
@@ -15,7 +18,7 @@ internal static class StepArgumentJson
         }
         catch (JsonException)
         {
-            // No planner stores such an input, but no cell may end a node.
+            // No correct planner stores malformed JSON, but no cell may crash the node.
             return input;
         }
     }

@@ -7,7 +7,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Journals;
 
-/// <summary>Makes the rows of one page of steps. It decodes each decision once, and counts what it has read and shown.</summary>
+/// <summary>
+/// Builds the rows for one page of <c>ListSteps</c>, which shows the steps of a workflow method's run. It decodes each decision once, and
+/// counts the bytes that it reads and returns, so that the caller can end the page at a limit.
+/// </summary>
 internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
 {
     private const int ReadBytesMax = 8 << 20;
@@ -18,7 +21,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     private long _readBytes;
     private long _shownBytes;
 
-    /// <summary>True once the page has to end.</summary>
+    /// <summary>True once the page has reached a size limit.</summary>
     public bool IsFull => _readBytes >= ReadBytesMax || _shownBytes >= JournalLimits.PageBytes;
 
     public StepRow Read(Step step)
@@ -46,7 +49,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         var isOpen = step.State == StepState.Open;
         if (child.Definition is { Kind: WorkflowKind.Job, IsDelayed: false }) return WithTask(row, child, isOpen);
 
-        // The child of a flow has one task, which runs the flow as a further child.
+        // The child of a flow call has a single task, which runs the flow as a further child.
         row = child.Definition!.Kind != WorkflowKind.Method
             ? row with { Kind = StepRowKind.Flow, View = row.View with { Child = child.ChildIdOf(0) ?? child.Id } }
             : row with { Kind = StepRowKind.Method };
@@ -70,7 +73,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         };
     }
 
-    // The tree below the child is not walked, since it may have any size.
+    // The tree below the child isn't examined, because it can have any size.
     private StepRow WithWorkflow(StepRow row, WorkflowCells child)
     {
         var summary = DerivedRun.Of(child).Summary!;
@@ -80,7 +83,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         return summary.Failure?.Shown is { } failure ? row with { Code = failure.Code, Message = failure.Message } : row;
     }
 
-    // The end is taken from the journal, because a merge may have changed that of the child.
+    // The outcome is taken from the journal, which has what the method saw. A merge may have changed the child's outcome since.
     private StepRow WithEnd(StepRow row, Step step, JournalEntry entry)
     {
         if (row.FinishedMs == 0) row = row with { FinishedMs = TimeOf(entry) };
@@ -93,7 +96,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         };
     }
 
-    // A request that was rejected as unreadable has a cancelled wait, so its payload is taken from the decision here.
+    // A request that was rejected as unreadable has a cancelled wait without a result, so its payload is taken from the decision.
     private StepRow WithReply(StepRow row, Step wait, JournalEntry entry)
     {
         var decision = DecisionOf(entry);
@@ -114,6 +117,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         return Show(result);
     }
 
+    // Returns a value for display. A large value is represented only by its length and a summary, unless whole values were requested.
     private ShownValue? Show(ReadOnlyMemory<byte> json) =>
         json.IsEmpty ? null : new(withWholeValues || json.Length <= ValueBytesMax ? json : default, json.Length, InputSummary.Of(json.Span));
 

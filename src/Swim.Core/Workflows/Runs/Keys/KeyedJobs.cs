@@ -6,10 +6,17 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Runs.Keys;
 
-/// <summary>Where the workflows of a key stand towards each other. Design: docs/internals/jobs.md.</summary>
+/// <summary>
+/// Relates the workflows that share a job key. Each call (a client's enqueue or cancel request) has a call ID, which contains a time and
+/// orders the calls with that key. A reusable key can have several workflows over time, whereas a plain key has only one. Every owner
+/// derives the same relations from the cells. See docs/internals/jobs.md.
+/// </summary>
 internal static class KeyedJobs
 {
-    /// <summary>Returns the open workflows of a key in the order of their calls. The plain one comes first.</summary>
+    /// <summary>
+    /// Returns the key's open workflows in the order of their calls. A workflow with a plain key comes first. This also removes finished
+    /// workflows from the key index.
+    /// </summary>
     public static List<WorkflowCells> OpenOf(Bucket? bucket, string @namespace, ulong keyPlace)
     {
         if (bucket is null) return [];
@@ -28,7 +35,7 @@ internal static class KeyedJobs
         return jobs;
     }
 
-    /// <summary>Returns the time of a stamp in the unit of <see cref="CallId"/>.</summary>
+    /// <summary>Returns the time of a timestamp in microseconds, the unit of <see cref="CallId"/>.</summary>
     public static long UnixUsOf(HlcTimestamp stamp) => stamp.PhysicalMs * CallId.UsPerMs;
 
     private static int Compare(WorkflowCells one, WorkflowCells other) =>
@@ -38,29 +45,37 @@ internal static class KeyedJobs
 
     extension(WorkflowCells cells)
     {
-        /// <summary>The call that has stored it. It is zero for a plain key that was submitted directly.</summary>
+        /// <summary>
+        /// The ID of the call that stored the workflow. It is zero for a plain key that was submitted directly, instead of through an
+        /// outbox.
+        /// </summary>
         public CallId Call => cells.Submission!.Terms?.Call ?? default;
 
-        /// <summary>The latest call that it stands for: its own, or one that was skipped in its favour.</summary>
+        /// <summary>
+        /// The latest call that the workflow represents: its own, or one that was skipped because this workflow had the key.
+        /// </summary>
         public CallId LatestCall => CallId.Max(cells.Call, cells.SkippedCall);
 
-        /// <summary>Like its latest call, except that a job in a chain counts from the start of that chain.</summary>
+        /// <summary>
+        /// Like <c>LatestCall</c>, except that a job in a chain of self-enqueued jobs counts from the call that started the chain.
+        /// </summary>
         public CallId LatestRequest => CallId.Max(cells.Submission!.Terms?.Requested ?? default, cells.SkippedCall);
 
         /// <summary>
-        /// The call that work inherits if it continues this workflow under the same key. One cancellation then stops all later rounds,
-        /// however late it arrives.
+        /// The call ID that a new job inherits if this workflow enqueues it under the same key. One cancellation then stops all later jobs
+        /// of that chain, however late it arrives.
         /// </summary>
         public CallId InheritedRequest
         {
             get
             {
-                // Once a retried job is stopped, its latest phase has the time of the stop instead of that of the retry.
+                // Once a retried job is stopped, its latest phase has the time of the stop instead of the time of the retry.
                 if (cells is { Generation: > 0, Phase: not WorkflowPhase.Active })
                     return CallId.Max(cells.LatestRequest, CallAt(cells.Created));
                 var start = CallId.Max(cells.LatestRequest, CallAt(cells.AskedWithoutCall));
 
-                // A timestamp is coarser than a call ID. A cancellation that has spared the job must spare its next round too.
+                // A timestamp is coarser than a call ID. A cancellation that doesn't affect this job must not affect the next job of its
+                // chain either.
                 var mark = CancelMark.Find(cells.Home!, cells.KeyPlace);
                 return mark is not null && !cells.IsCancelledBy(mark) ? CallId.Max(start, mark.Call) : start;
             }
@@ -70,32 +85,34 @@ internal static class KeyedJobs
             cells.Find(CellKind.SkippedCall, default) is { } cell ? CellPayloads.Read(cell, CallId.Read) : default;
 
         /// <summary>
-        /// When it was last asked for without a call ID: by a direct plain submission, or by a retry. It is zero otherwise.
+        /// The time at which the workflow was last requested without a call ID, by a direct submission with a plain key or by a manual
+        /// retry. It is zero otherwise.
         /// </summary>
         public HlcTimestamp AskedWithoutCall =>
             cells.Generation > 0 ? cells.Entered!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
 
-        /// <summary>True once it has begun its work. A successor counts as started, because its chain has.</summary>
+        /// <summary>True once the workflow has started its work. A successor counts as started, because its chain of runs has.</summary>
         public bool HasStarted => cells.IsSuccessor || cells.Run?.Start.HasStarted == true;
 
         /// <summary>
-        /// True between two attempts, while nothing else of it runs. A saga is left out, since its end would start a rollback.
+        /// True while a task waits for a retry and no other task is running. It is false for a saga, because superseding a saga would start
+        /// its rollback.
         /// </summary>
         public bool AwaitsRetry => cells.Run is { Effects: null } run && run.CountOf(TaskState.RetryWait) > 0
             && run.CountOf(TaskState.Claimed) + run.CountOf(TaskState.Running) == 0
             && cells.OfKind(CellKind.Status).Any(static cell => cell.Status is { State: TaskState.RetryWait, Attempt: > 0 });
 
-        /// <summary>The workflow with its key that has to end before it starts, or null.</summary>
+        /// <summary>The workflow with the same key that must finish before this one starts, or null.</summary>
         public WorkflowCells? Predecessor => cells.HasReusableKey && cells.Home?.Keys?.HasOnly(cells) != true && !cells.HasStarted
             ? cells.OthersOfKey().Find(static other => other.HasStarted)
             : null;
 
-        /// <summary>Returns the other open workflows that have its key.</summary>
+        /// <summary>Returns the other open workflows with the same key.</summary>
         public List<WorkflowCells> OthersOfKey() => cells.Home?.Keys?.Has(cells.KeyPlace) == true || cells.HasReusableKey
             ? OpenOf(cells.Home, cells.Submission!.Namespace, cells.KeyPlace).FindAll(other => other != cells)
             : [];
 
-        /// <summary>True if the workflow was asked for before that cancel.</summary>
+        /// <summary>Returns true if the workflow was requested before this cancellation of its key.</summary>
         public bool IsCancelledBy(CancelMark mark) => cells.Submission!.Namespace == mark.Namespace && cells.LatestRequest < mark.Call
             && cells.AskedWithoutCall < mark.Timestamp && UnixUsOf(cells.AskedWithoutCall) <= mark.Call.UnixUs;
     }

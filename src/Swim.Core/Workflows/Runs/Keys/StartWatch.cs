@@ -5,13 +5,16 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Keys;
 
-/// <summary>Remembers whether a workflow has started, because the question is asked for each of its ready tasks.</summary>
+/// <summary>
+/// Caches whether a workflow has started its work. Of the workflows that share a job key, only one may start, and the planner checks that
+/// for every ready task. Without the cache, each check would scan all tasks.
+/// </summary>
 internal sealed class StartWatch(WorkflowCells cells, WorkflowDefinition definition)
 {
     private bool _isKnown;
     private TaskDefinition? _started;
 
-    /// <summary>True once a task that does its work has been claimed. A retry by hand takes that back.</summary>
+    /// <summary>True once a task that does real work has been claimed. A manual retry can make it false again.</summary>
     public bool HasStarted
     {
         get
@@ -23,19 +26,19 @@ internal sealed class StartWatch(WorkflowCells cells, WorkflowDefinition definit
     }
 
     /// <summary>
-    /// True for the tasks that wait while another workflow of the key runs. If clean-up tasks waited too, superseded workflows would pile
-    /// up behind a long one.
+    /// Returns true for the tasks that must wait while another workflow with the same key runs. Waits and cleanup tasks don't, or
+    /// superseded workflows would pile up behind a long-running one.
     /// </summary>
     public static bool DoesWork(TaskDefinition task) => task.Tool != ControlTools.Wait && task.Flow.Section == Section.Tasks;
 
-    /// <summary>The status of that task may have changed.</summary>
+    /// <summary>Updates the cache after the task's status may have changed.</summary>
     public void OnChanged(TaskDefinition task)
     {
         if (IsStarted(task)) _started = task;
         else if (ReferenceEquals(_started, task)) _isKnown = false;
     }
 
-    // Between two rounds of 'until' the attempt is zero again.
+    // Between two rounds of `until`, the attempt number is zero again, so the state is checked too.
     private bool IsStarted(TaskDefinition task) =>
         DoesWork(task) && cells.StatusOf(task.Index) is { } status
         && (status is { Attempt: > 0 } or { State: TaskState.RetryWait } || (task.IsReplayed && status.Generation > 0));

@@ -4,13 +4,17 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Sagas;
 
-/// <summary>Names an effect in its top-level workflow.</summary>
+/// <summary>Identifies an effect within its top-level workflow, by its saga and its idempotency key.</summary>
 internal readonly record struct EffectId(ulong Saga, ulong Key) : IComparable<EffectId>
 {
     public int CompareTo(EffectId other) => (Saga, Key).CompareTo((other.Saga, other.Key));
 }
 
-/// <summary>What the facts of one effect come to. Made anew from the cells when one is added.</summary>
+/// <summary>
+/// The compensation state of one effect. An effect is what a task with <c>compensate</c> did under one idempotency key, such as charging a
+/// card, and an undo is the child workflow that compensates it. The state is derived from facts, which are cells that record each claim,
+/// each success, and each start and outcome of an undo. It is immutable, and <c>EffectTracker</c> rebuilds it when a fact is added.
+/// </summary>
 internal sealed class Effect
 {
     private readonly List<UndoFact> _undos;
@@ -27,6 +31,8 @@ internal sealed class Effect
         FirstClaim = attempts.Count == 0 ? 0 : attempts[0].Cell.Timestamp.Value;
         FirstSuccess = success.Fact is null ? ulong.MaxValue : success.Cell.Timestamp.Value;
         LatestMs = facts[^1].Cell.Timestamp.PhysicalMs;
+
+        // Without a success, the hash covers all known claims. Setting bit 1 keeps it distinct from 0 and from `CoversSuccess`.
         Covers = IsDone
             ? UndoFact.CoversSuccess
             : Attempts.Aggregate(0UL, static (sum, claim) => sum + StableHash.Of(claim.Token, claim.Workflow.Content)) | 2;
@@ -40,55 +46,61 @@ internal sealed class Effect
 
     public int FactCount => Attempts.Count + _undos.Count;
 
-    /// <summary>Its claims and successes.</summary>
+    /// <summary>The facts about the effect's claims and successes, oldest first.</summary>
     public IReadOnlyList<AttemptFact> Attempts { get; }
 
-    /// <summary>The earliest success, or else the latest claim. Null while only facts about its undo are here.</summary>
+    /// <summary>The earliest success, or else the latest claim. Null while only facts about the undo have arrived.</summary>
     public AttemptFact? Source { get; }
 
+    /// <summary>The timestamp of the first claim.</summary>
     public ulong FirstClaim { get; }
 
-    /// <summary>Later than any stamp where it has none.</summary>
+    /// <summary>The timestamp of the first success, or <c>ulong.MaxValue</c> if there is none.</summary>
     public ulong FirstSuccess { get; }
 
     public long LatestMs { get; }
 
     public bool IsDone => FirstSuccess != ulong.MaxValue;
 
-    /// <summary>What an undo must cover to settle it. Another claim may charge after a refund has found nothing.</summary>
+    /// <summary>
+    /// Identifies the attempts that an undo must cover to count. It changes with each new claim of an effect without a success, because
+    /// that attempt may charge after a refund has found nothing.
+    /// </summary>
     public ulong Covers { get; }
 
-    /// <summary>Of the undo that counts now.</summary>
+    /// <summary>
+    /// The number of the current undo, starting at 1. It increases when an undo is dropped, for example by a manual retry.
+    /// </summary>
     public int Number { get; }
 
-    /// <summary>Where it stands if its saga is due.</summary>
+    /// <summary>The effect's status, assuming that its saga has to roll back.</summary>
     public EffectStanding Standing { get; }
 
-    /// <summary>True where an undo has succeeded since its latest attempt began or ended.</summary>
+    /// <summary>True if an undo has succeeded since the effect's latest attempt started or finished.</summary>
     public bool HasUndoSucceeded => Of(EffectFactKind.Undone).Any();
 
-    /// <summary>True while the undos of earlier effects wait for it.</summary>
+    /// <summary>True while the undos of earlier effects must wait for this effect.</summary>
     public bool HoldsBack => Standing == EffectStanding.Owed
         || (Standing == EffectStanding.Failed && IsDone && !ValueFailures.Has(Failure!.Code));
 
-    /// <summary>Why the undo that counts has failed; null where it has not.</summary>
+    /// <summary>The failure of the current undo, or null if that hasn't failed.</summary>
     public UndoFact? Failure => Of(EffectFactKind.UndoFailed).LastOrDefault(undo => undo.Number >= Number);
 
-    /// <summary>The children that were started as the undo that counts. Each side of a partition may have one.</summary>
+    /// <summary>The child workflows that were started as the current undo. Each side of a partition may have started one.</summary>
     public IEnumerable<WorkflowId> Started =>
         Of(EffectFactKind.UndoStarted).Where(undo => undo.Number == Number).Select(static undo => undo.Child);
 
-    /// <summary>All that were ever started for it, the earliest first.</summary>
+    /// <summary>All undo workflows that were ever started for the effect, oldest first.</summary>
     public IEnumerable<WorkflowId> Children =>
         _undos.Where(static undo => undo.Kind == EffectFactKind.UndoStarted).Select(static undo => undo.Child);
 
-    /// <summary>True where it has that fact, whatever its code and message.</summary>
+    /// <summary>Returns true if this fact is already recorded, ignoring its error code and message.</summary>
     public bool HasNoted(UndoFact fact) =>
         _undos.Exists(undo => (undo.Kind, undo.Covers, undo.Number, undo.Child) == (fact.Kind, fact.Covers, fact.Number, fact.Child));
 
     private IEnumerable<UndoFact> Of(EffectFactKind kind) => _undos.Where(undo => undo.Kind == kind && undo.Covers == Covers);
 
-    // An attempt that was given up or lost may charge after the undo has found nothing.
+    // An attempt that was abandoned or lost may still charge after the undo has found nothing.
     private bool MayStillHappen()
     {
         var ended = Attempts.Where(static fact => fact.End == ClaimEnd.Ended).Select(static fact => (fact.Workflow, fact.Token)).ToHashSet();

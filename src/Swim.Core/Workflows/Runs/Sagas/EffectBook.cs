@@ -6,8 +6,10 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs.Sagas;
 
 /// <summary>
-/// What a top-level workflow owes: derived from its own cells, which have the facts of its whole tree. A fact costs a look at its effect.
-/// Design: docs/internals/execution.md.
+/// Tracks the pending compensations (undos) of a top-level workflow and its whole tree. They are derived from the facts about each effect,
+/// which are all stored as cells of the top-level workflow, so every owner derives the same. Effects are grouped into sagas: one for the
+/// whole workflow, and one for each loop element or called workflow that rolls back separately, here called an element. A saga is due if it
+/// has to roll back. See docs/internals/execution.md.
 /// </summary>
 internal sealed class EffectBook
 {
@@ -18,12 +20,12 @@ internal sealed class EffectBook
     private readonly SortedDictionary<ulong, Saga> _sagas = new() { [Saga.Whole] = new Saga(Saga.Whole) };
     private readonly Dictionary<(WorkflowId Workflow, int Task, ulong Token), (ulong Key, AttemptFact Fact)> _claims = [];
 
-    // The debts of the elements: of all, of those whose rollback has begun, and of the others that were found due.
+    // The totals of the element sagas: of all, of those whose rollback has started, and of those that are due but haven't started.
     private Debts _ofAll, _ofBegun, _ofDue;
     private long _facts;
 
     /// <param name="root">The top-level workflow.</param>
-    /// <param name="hasFailed">True once its <c>tasks</c> have ended without success.</param>
+    /// <param name="hasFailed">Returns true once the workflow's main tasks have finished without success.</param>
     public EffectBook(WorkflowCells root, Func<bool> hasFailed)
     {
         (_root, _hasFailed) = (root, hasFailed);
@@ -32,37 +34,40 @@ internal sealed class EffectBook
         foreach (var cell in root.OfKind(CellKind.SagaVerdict).Concat(root.OfKind(CellKind.RollbackBegun))) OnCell(cell.Key);
     }
 
-    /// <summary>The elements with effects of which nobody has found yet whether they stay.</summary>
+    /// <summary>The element sagas with effects, for which the planner hasn't decided yet whether they are kept or rolled back.</summary>
     public SortedSet<ulong> Undecided { get; } = [];
 
     /// <summary>The effects whose undo has failed.</summary>
     public SortedSet<EffectId> Failed { get; } = [];
 
-    /// <summary>What has changed since the planner last looked.</summary>
+    /// <summary>The changes that the planner hasn't examined yet.</summary>
     public EffectChanges Changes { get; } = new();
 
-    /// <summary>When an undo last came to an end.</summary>
+    /// <summary>The time at which an undo last finished, in Unix milliseconds.</summary>
     public long LatestMs { get; private set; }
 
-    /// <summary>About what it takes in memory.</summary>
+    /// <summary>The approximate memory that the tracker uses.</summary>
     public long HeldBytes => ((long)_sagas.Count * BytesOfSaga) + (_facts * BytesOfFact);
 
     public IEnumerable<Saga> Sagas => _sagas.Values;
 
-    /// <summary>What all sagas that are due owe together.</summary>
+    /// <summary>The combined counts of all sagas that are due.</summary>
     public Debts Debts => (IsWholeDue ? _sagas[Saga.Whole].Debts : default)
         + (IsAllDue ? _ofAll : KeepsEffects ? _ofBegun : _ofBegun + _ofDue);
 
-    /// <summary>True while an undo can run, or may still turn out to be owed.</summary>
+    /// <summary>
+    /// True while an undo can run, or while an undecided saga may still need one. The workflow doesn't finish until this is false.
+    /// </summary>
     public bool IsBusy => Debts.Busy > 0 || (Undecided.Count > 0 && !KeepsEffects && !IsAllDue);
 
-    /// <summary>True where the top-level workflow itself is to roll back, or has.</summary>
+    /// <summary>True if the top-level workflow itself has to roll back, or has done so.</summary>
     public bool IsWholeDue => _root.Phase == WorkflowPhase.RollingBack || (!KeepsEffects && _hasFailed());
 
     /// <summary>The effects of all sagas that are due.</summary>
     public IEnumerable<Effect> DueEffects => Sagas.Where(IsDue).SelectMany(static saga => saga.Effects);
 
-    // What a method's child has completed is undone by the undo of its call, and would otherwise be undone twice.
+    // A manual rollback covers all elements, except in a workflow method. There, a completed child is compensated by the undo of its call,
+    // and would otherwise be compensated twice.
     private bool IsAllDue => _root is { Cause: StopCause.RolledBack, Definition.Kind: not WorkflowKind.Method };
 
     private bool KeepsEffects => _root.Cause == StopCause.KeepEffects;
@@ -71,12 +76,12 @@ internal sealed class EffectBook
         ? IsWholeDue
         : WhyBegun(saga.Id) != StopCause.None || (saga.Verdict == SagaVerdict.Due && !KeepsEffects);
 
-    /// <summary>Why the rollback of that saga cannot be called off any more; none while it can.</summary>
+    /// <summary>Returns the cause of the saga's rollback once that can no longer be called off, and <c>None</c> until then.</summary>
     public StopCause WhyBegun(ulong saga) => saga == Saga.Whole || IsAllDue
         ? _root.Phase == WorkflowPhase.RollingBack ? _root.Cause : StopCause.None
         : Find(saga)?.Begun ?? StopCause.None;
 
-    /// <summary>True while an undo of that element can run, or may still turn out to be owed.</summary>
+    /// <summary>Returns true while an undo of this element can run, or may still turn out to be needed.</summary>
     public bool IsSettling(ulong saga) =>
         Find(saga) is { Debts.Busy: > 0 } found && (IsDue(found) || (Undecided.Contains(saga) && !KeepsEffects));
 
@@ -84,16 +89,19 @@ internal sealed class EffectBook
 
     public Effect? Find(EffectId effect) => Find(effect.Saga)?.Find(effect.Key);
 
-    /// <summary>The key with which that attempt was claimed, and its fact; null while that has not arrived.</summary>
+    /// <summary>
+    /// Returns the idempotency key with which the attempt was claimed, and the fact about that claim. Returns null until the fact has
+    /// arrived.
+    /// </summary>
     public (ulong Key, AttemptFact Fact)? ClaimOf(AttemptId attempt) =>
         _claims.TryGetValue((attempt.Workflow, attempt.Task, attempt.Token), out var claim) ? claim : null;
 
-    /// <summary>A cell with a fact, a verdict or the begin of a rollback was put.</summary>
+    /// <summary>Updates the state after a cell with a fact, a saga's decision or the start of a rollback was stored.</summary>
     public void OnCell(in CellKey key)
     {
         var id = key.Subkey.A;
         if (id == Saga.Whole && key.Kind != CellKind.Effect) return;
-        // A verdict has one place, or which of two counts would depend on the order of their arrival.
+        // Only one subkey is accepted for a saga's decision. With two cells, the result would depend on their order of arrival.
         if (key.Kind == CellKind.SagaVerdict && key.Subkey != new Subkey(id)) return;
         var saga = Find(id) ?? (_sagas[id] = new Saga(id));
         Count(saga, -1);
@@ -120,6 +128,7 @@ internal sealed class EffectBook
         if (effect.Children.Any()) Changes.Effects.Add(id);
     }
 
+    // Adds an element saga to the totals, or subtracts it if `sign` is negative.
     private void Count(Saga saga, int sign)
     {
         if (saga.Id == Saga.Whole) return;
@@ -132,23 +141,28 @@ internal sealed class EffectBook
     }
 }
 
-/// <summary>What the planner of a top-level workflow has to look at. All of it can be made anew from the cells.</summary>
+/// <summary>
+/// The parts of an <c>EffectTracker</c> that the planner has to examine. Nothing here is stored, and all of it can be rebuilt from the
+/// cells.
+/// </summary>
 internal sealed class EffectChanges
 {
     public SortedSet<ulong> Sagas { get; } = [];
 
-    /// <summary>Only such as have an undo.</summary>
+    /// <summary>The changed effects for which an undo was started.</summary>
     public SortedSet<EffectId> Effects { get; } = [];
 
-    /// <summary>The sagas whose next undo waits for memory.</summary>
+    /// <summary>The sagas whose next undo is waiting for memory.</summary>
     public SortedSet<ulong> Deferred { get; } = [];
 
-    /// <summary>True where everything is to be looked at: the phase has changed, or another node may have planned.</summary>
+    /// <summary>True if everything must be examined, because the phase has changed or another node may have planned.</summary>
     public bool IsAll { get; set; } = true;
 
-    /// <summary>Whether the top-level workflow had ended its tasks, and was due, at the last look.</summary>
+    /// <summary>Whether the top-level workflow had finished its tasks and was due to roll back, when the planner last checked.</summary>
     public (bool HasEnded, bool IsDue) Whole { get; set; }
 
-    /// <summary>Since when the planner waits for cells that are on their way; 0 while it does not.</summary>
+    /// <summary>
+    /// The time since which the planner has been waiting for cells to arrive, in Unix milliseconds, or 0 if it isn't waiting.
+    /// </summary>
     public long WaitsSinceMs { get; set; }
 }

@@ -5,12 +5,18 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Runs.Sagas;
 
-/// <summary>Shows how far the rollbacks of a top-level workflow are.</summary>
+/// <summary>
+/// Builds the API's view of a top-level workflow's rollbacks: how many compensations are done, pending or failed, and which effects they
+/// belong to.
+/// </summary>
 internal static class RollbackViews
 {
     private const int MessageBytesMax = 1_024;
 
-    /// <summary>Null where no saga with an effect is due. The stray effects of a workflow method count as owed.</summary>
+    /// <summary>
+    /// Returns the counts, or null if no saga with an effect has to roll back. The stray effects of a workflow method, which nothing
+    /// compensates, count as pending.
+    /// </summary>
     public static RollbackView? CountsOf(WorkflowCells root, RunState run)
     {
         if (run.Effects?.Debts is not { } debts) return null;
@@ -18,7 +24,10 @@ internal static class RollbackViews
         return debts == default ? null : new RollbackView(debts.Undone, debts.Owed, debts.Failed, debts.Unknown);
     }
 
-    /// <summary>Whoever follows a workflow is shown it at each change, so all effects are looked at only at its end.</summary>
+    /// <summary>
+    /// Adds the list of effects to the counts. Watching clients get a view at every change, so an open workflow lists only the failed
+    /// compensations, and a finished one lists all.
+    /// </summary>
     public static RollbackView WithEffects(RollbackView counts, WorkflowCells root, RunState run)
     {
         var book = run.Effects!;

@@ -5,15 +5,22 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Runs.Sagas;
 
 /// <summary>
-/// The effects that roll back together, and whose turn it is. Undos go backwards in time: if B was first claimed after A first
-/// succeeded, the undo of A waits for that of B.
+/// A set of effects that roll back together, and the order of their compensations (undos). Undos run in reverse order of time: if effect B
+/// was first claimed after effect A first succeeded, the undo of A waits for the undo of B. Effects that overlapped can be compensated in
+/// parallel.
 /// </summary>
 internal sealed class Saga(ulong id)
 {
-    /// <summary>The ID of the saga that is the top-level workflow.</summary>
+    /// <summary>
+    /// The ID of the saga of the whole top-level workflow. Every other saga belongs to an element: a loop iteration or a called workflow
+    /// that rolls back separately.
+    /// </summary>
     public const ulong Whole = 0;
 
     private readonly SortedDictionary<ulong, Effect> _effects = [];
+
+    // The effects that block earlier undos, by their first claim. The next two sets are ordered by first success, and hold the effects with
+    // a pending undo and those whose pending undo hasn't started.
     private readonly SortedSet<(ulong Claim, ulong Key)> _holding = [];
     private readonly SortedSet<(ulong Success, ulong Key)> _owed = [];
     private readonly SortedSet<(ulong Success, ulong Key)> _unstarted = [];
@@ -21,30 +28,30 @@ internal sealed class Saga(ulong id)
 
     public ulong Id => id;
 
-    /// <summary>Of an element.</summary>
+    /// <summary>For an element, the planner's decision whether it is kept or rolled back.</summary>
     public SagaVerdict Verdict { get; set; }
 
-    /// <summary>Of an element: why its rollback has begun; none while it has not.</summary>
+    /// <summary>For an element, the cause of its rollback, or <c>None</c> if the rollback hasn't started.</summary>
     public StopCause Begun { get; set; }
 
-    /// <summary>Of an element: the children in which it had effects.</summary>
+    /// <summary>For an element, the child workflows in which it had effects.</summary>
     public SortedSet<WorkflowId> Children { get; } = [];
 
     public IEnumerable<Effect> Effects => _effects.Values;
 
-    /// <summary>What it owes if it is due.</summary>
+    /// <summary>The saga's counts, assuming that it has to roll back.</summary>
     public Debts Debts => _counts with { Busy = _owed.Count > 0 && HasTurn(_owed.Max.Success) ? 1 : 0 };
 
-    /// <summary>An effect whose turn it is, and for which no undo is started; null for none.</summary>
+    /// <summary>An effect whose undo may start now and hasn't been started, or null.</summary>
     public Effect? Next => _unstarted.Count > 0 && HasTurn(_unstarted.Max.Success) ? _effects[_unstarted.Max.Key] : null;
 
-    /// <summary>The undos that were started for what is owed.</summary>
+    /// <summary>The undo workflows that were started for the pending compensations.</summary>
     public IEnumerable<WorkflowId> Started =>
         _owed.Count == _unstarted.Count ? [] : _owed.SelectMany(owed => _effects[owed.Key].Started);
 
     public Effect? Find(ulong key) => _effects.GetValueOrDefault(key);
 
-    /// <summary>Takes the place of what was known of that effect.</summary>
+    /// <summary>Adds an effect, or replaces its earlier state.</summary>
     public void Put(Effect effect)
     {
         var key = effect.Id.Key;
@@ -65,10 +72,11 @@ internal sealed class Saga(ulong id)
         if (!effect.Started.Any()) _unstarted.Add((effect.FirstSuccess, key));
     }
 
+    // An undo may run unless a blocking effect was first claimed after this effect's first success.
     private bool HasTurn(ulong success) => _holding.Count == 0 || success >= _holding.Max.Claim;
 }
 
-/// <summary>Effects by where they stand, and how many sagas have an undo that can run.</summary>
+/// <summary>The number of effects in each status. <c>Busy</c> is the number of sagas that have an undo which can run now.</summary>
 internal readonly record struct Debts(int Undone, int Owed, int Failed, int Unknown, int Busy)
 {
     public static Debts operator +(Debts left, Debts right) => left.With(right, 1);

@@ -6,40 +6,46 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Sagas;
 
-/// <summary>What a workflow's place in its tree means for rollbacks.</summary>
+/// <summary>
+/// Extension members that relate a workflow to the sagas of its tree. A saga is a set of effects that roll back together. The top-level
+/// workflow is one saga, and each element (a loop iteration or a called workflow that rolls back separately) is another. An undo is a child
+/// workflow that compensates one effect.
+/// </summary>
 internal static class SagaTree
 {
     extension(WorkflowCells cells)
     {
         public bool IsUndo => cells.Definition?.Group?.Kind == GroupKind.Undo;
 
-        /// <summary>True for an element of a loop with <c>rollback: each</c>, and for a workflow that a method has called.</summary>
+        /// <summary>True for an iteration of a loop with <c>rollback: each</c>, and for a workflow that a method has called.</summary>
         public bool IsElement => cells.Definition?.Group?.Kind == GroupKind.Saga || cells.IsCalledWorkflow;
 
-        /// <summary>The saga within which it rolls back; that of its effect for an undo.</summary>
+        /// <summary>The saga in which the workflow rolls back. For an undo, this is the saga of its effect.</summary>
         public ulong SagaId => cells.Lineage?.Saga ?? Saga.Whole;
 
-        /// <summary>The element that is that saga; zero for the top-level workflow.</summary>
+        /// <summary>The ID of the element that forms that saga, or zero for the saga of the top-level workflow.</summary>
         public WorkflowId SagaChild => cells.IsElement ? cells.Id : cells.Lineage?.SagaChild ?? default;
 
-        /// <summary>Of its top-level workflow; null where that is missing, or has no compensation.</summary>
+        /// <summary>The compensation state of the top-level workflow. Null if that workflow is missing, or has no compensations.</summary>
         public EffectBook? Effects => cells.Root?.Run!.Effects;
 
-        /// <summary>True where it belongs to the <c>Tree()</c> of its top-level workflow, and nothing on the way was superseded.</summary>
+        /// <summary>
+        /// True if the workflow is in the current <c>Tree()</c> of its top-level workflow, and neither it nor an ancestor was superseded.
+        /// </summary>
         public bool IsFollowed => cells.Lineage is not { } lineage || (cells.Cause != StopCause.Superseded
             && cells.Parent is { } parent && (parent.ChildIdOf(lineage.Task) == cells.Id || cells.OwnStep is not null) && parent.IsFollowed);
 
-        /// <summary>The path of the task that had an effect; empty while its workflow is missing.</summary>
+        /// <summary>Returns the path of the task that had the effect, or an empty string while that task's workflow is missing.</summary>
         public string PathOf(Effect effect) => effect.Source is { Task: var task } source
             && cells.Relative(source.Workflow) is { } home && task < home.Definition!.Tasks.Count
                 ? home.PathOf(task)
                 : "";
 
-        /// <summary>The undo that a fact names; null where it is missing, or is no undo of this tree.</summary>
+        /// <summary>Returns the undo with this ID. Returns null if it is missing, or isn't an undo in this tree.</summary>
         public WorkflowCells? Undo(WorkflowId id) =>
             cells.Relative(id) is { IsUndo: true, Parent: not null } undo && undo.RootId == cells.RootId ? undo : null;
 
-        /// <summary>The undo of a task that was started last; null for none.</summary>
+        /// <summary>Returns the most recently started undo of a task, or null.</summary>
         public WorkflowCells? UndoOf(int task) => cells.Effects?.Find((cells.IsStep ? cells.Parent! : cells).SagaId)?.Effects
             .Where(effect => effect.Attempts.Any(attempt => attempt.Workflow == cells.Id && attempt.Task == task))
             .SelectMany(static effect => effect.Children).Select(cells.Undo).OfType<WorkflowCells>().MaxBy(static undo => undo.Created);

@@ -6,8 +6,9 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Runs.Sagas;
 
 /// <summary>
-/// The failures of an undo that come from a value: what it was given does not fit, or what it returned cannot be stored. A retry has the
-/// same values, so the other undos would wait for ever.
+/// Recognizes the failures of a compensation that a value has caused: its arguments are invalid or too large, or its result can't be
+/// stored. A retry would use the same values and fail again. Such a failure therefore doesn't block the compensations of earlier effects,
+/// which would otherwise wait forever.
 /// </summary>
 internal static class ValueFailures
 {
