@@ -10,12 +10,15 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api;
 
 /// <summary>
-/// A service of the protos, and what implements it. Descriptors are built on demand: the first takes a fifth of a second, and only JSON
-/// and reflection need them.
+/// Describes a gRPC service from the proto files, and creates the class that implements it. The descriptor is built on demand, because
+/// building the first one takes about 200 ms, and only JSON and gRPC reflection need it.
 /// </summary>
 internal sealed record ApiService(string Name, Func<ServiceDescriptor> Describe, Func<IApiNode, object> Create);
 
-/// <summary>One row of <see cref="ApiMethods"/>: a method of a service, who may call it, and its route if HTTP has it too.</summary>
+/// <summary>
+/// Describes one API method: its gRPC service, who may call it, and its HTTP route if it has one. Each instance is a row of
+/// <see cref="ApiMethods"/>. HTTP requests and in-process calls use this class to invoke the same service method that gRPC clients call.
+/// </summary>
 internal sealed class ApiMethod(ApiService service, string name, Role role, HttpOperation? http = null)
 {
     private MethodInfo? _method;
@@ -24,20 +27,20 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
 
     public MethodDescriptor Descriptor => field ??= service.Describe().FindMethodByName(name);
 
-    /// <summary>The path at which gRPC serves it.</summary>
+    /// <summary>The path at which gRPC serves the method.</summary>
     public string Path => $"/swim.v1.{service.Name}/{name}";
 
-    /// <summary>True if it answers one request with a stream.</summary>
+    /// <summary>True if the method responds to a single request with a stream.</summary>
     public bool IsWatch { get; init; }
 
     public Audience Audience { get; init; } = Audience.Users;
 
-    /// <summary>How a request by HTTP is answered, where not as <see cref="HttpAnswers.UsualFor"/> says.</summary>
+    /// <summary>The handler for HTTP requests, or null to use the default from <c>HttpHandlers.DefaultFor</c>.</summary>
     public Func<HttpExchange, Task>? Answer { get; init; }
 
     public MethodRule Rule => field ??= new(name, Audience, role) { IsWatch = IsWatch };
 
-    /// <summary>Null for a method that only gRPC has.</summary>
+    /// <summary>Creates the method's HTTP route. Returns null if the method is available only over gRPC.</summary>
     public HttpRoute? RouteOf(Func<Task<IApiNode>> node)
     {
         if (http is null) return null;
@@ -46,14 +49,17 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
         return new HttpRoute(operation, Rule, context => answer(new HttpExchange(context, operation, this, node())));
     }
 
-    /// <summary>Reads a request of the type that the method takes.</summary>
+    /// <summary>Parses a request of the message type that the method takes.</summary>
     public IMessage ParseRequest(IApiNode node, byte[] bytes)
     {
         _parser ??= (MessageParser)MethodOf(service.Create(node)).GetParameters()[0].ParameterType.GetProperty("Parser")!.GetValue(null)!;
         return _parser.ParseFrom(bytes);
     }
 
-    /// <summary>Calls what gRPC clients call. It is found by the name that the rule has, so no route can get another's role.</summary>
+    /// <summary>
+    /// Calls the service method that gRPC clients call. The method is found by the same name that its access rule has, so a route can never
+    /// run under the role of another method.
+    /// </summary>
     public async Task<IMessage> CallAsync(IApiNode node, IMessage request, ServerCallContext context)
     {
         var call = Invoke(node, [request, context]);
@@ -62,7 +68,7 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
         return (IMessage)_result.GetValue(call)!;
     }
 
-    /// <summary>The same for a method that streams its answer.</summary>
+    /// <summary>Calls a service method that streams its response.</summary>
     public Task StreamAsync<T>(IApiNode node, IMessage request, IServerStreamWriter<T> answers, ServerCallContext context) =>
         Invoke(node, [request, answers, context]);
 

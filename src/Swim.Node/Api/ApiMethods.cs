@@ -10,7 +10,10 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Api;
 
-/// <summary>Every method of the protos, with its role and its HTTP route. A new call is a row here and a method of its service.</summary>
+/// <summary>
+/// The table of all API methods in the proto files, with the role that each requires and its HTTP route. To add a call, add a row here and
+/// a method to its service.
+/// </summary>
 internal static class ApiMethods
 {
     private const string OneWorkflow = "/v1/workflows/{workflow_id}", OneSchedule = "/v1/schedules/{name}";
@@ -36,9 +39,10 @@ internal static class ApiMethods
     private static readonly ApiService Join =
         new(nameof(V1.Join), static () => V1.Join.Descriptor, static node => new JoinService(NodeParts.Of(node)));
 
+    // The HTTP error statuses that /openapi.json lists for a route. A route that addresses no single resource has no 404.
     private static readonly int[] UsualRefusals = [400, 404, 429, 503, 504], ListRefusals = [400, 429, 503, 504];
 
-    /// <summary>In the order of /openapi.json.</summary>
+    /// <summary>All methods, in the order in which /openapi.json lists them.</summary>
     public static IReadOnlyList<ApiMethod> All { get; } =
     [
         new(Workflows, nameof(WorkflowsService.SubmitWorkflow), Role.Submit, PostDocument("/v1/workflows", "Submits a workflow.") with
@@ -193,19 +197,20 @@ internal static class ApiMethods
 
     private static readonly Dictionary<string, ApiMethod> ByPath = All.ToDictionary(static method => method.Path);
 
-    /// <summary>The row of a method of gRPC; null for one that is not in the protos.</summary>
+    /// <summary>Returns the row for a gRPC method, or null if the method isn't in Swim's proto files.</summary>
     public static ApiMethod? Find(IMethod method) => ByPath.GetValueOrDefault(method.FullName);
 
-    /// <summary>The role that a method needs, by its name.</summary>
+    /// <summary>Returns the role that the method with this name requires.</summary>
     public static Role RoleOf(string name) => All.First(method => method.Rule.Name == name).Rule.Role;
 
-    /// <summary>The HTTP routes, served by the node that <paramref name="parts"/> will be.</summary>
+    /// <summary>Creates the HTTP routes. The callback supplies the node that serves them, which may still be starting.</summary>
     public static IReadOnlyList<HttpRoute> RoutesOf(Func<Task<IApiNode>> parts) =>
         [.. All.Select(method => method.RouteOf(parts)).OfType<HttpRoute>()];
 
-    /// <summary>The rule of whatever is served on the node's ports. What has none is for nobody.</summary>
+    /// <summary>Returns the access rule for any endpoint on the node's ports. Nobody may call an endpoint that has no rule.</summary>
     public static MethodRule RuleOf(Endpoint? endpoint)
     {
+        // A request that matches no method gets its "not found" response only if the caller has read access.
         if (endpoint is not RouteEndpoint { RoutePattern.RawText: { } path } || path.Contains("{unimplemented", StringComparison.Ordinal))
             return new("Unknown", Audience.Users, Role.Read);
         var rule = endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method switch

@@ -6,9 +6,13 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Api;
 
-/// <summary>The ways in which a method is served by HTTP. They differ in what they make of body and headers.</summary>
+/// <summary>
+/// The handlers that serve API methods over HTTP. They differ in how they turn the body and the headers into the request message.
+/// <see cref="ApiMethods"/> assigns a handler to each route.
+/// </summary>
 internal static class HttpAnswers
 {
+    /// <summary>Returns the handler for a route that doesn't specify one.</summary>
     public static Func<HttpExchange, Task> UsualFor(HttpOperation operation) =>
         operation.TakesDocument ? WithDocumentAsync : operation.Method == HttpMethods.Get ? IgnoringBodyAsync : RefusingBodyAsync;
 
@@ -41,6 +45,7 @@ internal static class HttpAnswers
         await exchange.AnswerAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Applies the namespace that the HTTP request selected, such as by its host name, to every entry of a batch.</summary>
     private static void PutInto(string space, SubmitWorkflowsRequest batch)
     {
         foreach (var request in batch.Entries.Select(static entry => entry.Request).OfType<SubmitWorkflowRequest>())

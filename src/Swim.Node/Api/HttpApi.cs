@@ -10,13 +10,18 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Api;
 
-/// <summary>The HTTP port: the API as JSON, what orchestrators of containers and scrapers of metrics ask for, and its own description.</summary>
+/// <summary>
+/// Defines the routes of the node's HTTP port: the API as JSON, the health probes for container orchestrators, the Prometheus metrics, and
+/// the OpenAPI description.
+/// </summary>
 internal sealed class HttpApi
 {
     private const string PlainText = "text/plain; charset=utf-8";
     private readonly Task<NodeParts> _parts;
 
-    /// <summary>A face of the node that <paramref name="parts"/> will be, with its metrics.</summary>
+    /// <summary>
+    /// Creates the routes. The <paramref name="parts"/> task completes when the node has started, so the probes can respond before then.
+    /// </summary>
     public HttpApi(Task<NodeParts> parts, Readiness readiness, HttpRoute metrics)
     {
         _parts = parts;
@@ -33,10 +38,10 @@ internal sealed class HttpApi
         ];
     }
 
-    /// <summary>Everything there is on the port.</summary>
+    /// <summary>All routes of the API, the probes and the metrics.</summary>
     public IReadOnlyList<HttpRoute> Routes { get; }
 
-    /// <summary>Serves the routes.</summary>
+    /// <summary>Adds the routes to the web server, with the rules that determine a request's namespace.</summary>
     public void Map(IEndpointRouteBuilder web, NamespaceRules rules)
     {
         foreach (var route in Routes.SelectMany(new NamespaceRouting(rules).Apply)) route.Map(web);
@@ -53,7 +58,7 @@ internal sealed class HttpApi
             return ProtoJson.WriteAsync(context, PlainText, isSo ? "ok\n" : $"{why?.Invoke() ?? "Not ready. 'swim status' shows why."}\n");
         });
 
-    // A probe needs no token, so with TLS it is not told the names of members.
+    // A probe needs no token. So on a node with TLS, the response omits the reason, which may contain the names of members.
     private string? WhyUnsettled() => _parts is { IsCompletedSuccessfully: true, Result: var node }
         ? node.Security is null ? node.WhyNotSettled : "Not settled. 'swim status' shows why."
         : null;

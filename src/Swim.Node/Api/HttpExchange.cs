@@ -5,17 +5,23 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Api;
 
-/// <summary>One HTTP request to a method of the API: gathers the request message, and hands it to the service.</summary>
+/// <summary>
+/// Represents one HTTP request to an API method. It assembles the protobuf request message from the path and the query, passes the message
+/// to the gRPC service, and writes the response as JSON.
+/// </summary>
 internal sealed class HttpExchange(HttpContext http, HttpOperation operation, ApiMethod method, Task<IApiNode> parts)
 {
-    // A path can't carry the names "." and "..", and some proxies decode %2F. This segment defers to the query, if that has the field.
+    // A path can't carry the names "." and "..", and some proxies decode %2F. So a client can put this placeholder in the path, and the
+    // real value in a query parameter of the same name.
     private const string Placeholder = "-";
 
     public HttpContext Http => http;
 
     public IMessage Request { get; } = method.Descriptor.InputType.Parser.ParseFrom(ByteString.Empty);
 
-    /// <summary>Fills <see cref="Request"/> from path and query. A <paramref name="resumeToken"/> overrides that of the query.</summary>
+    /// <summary>
+    /// Fills <see cref="Request"/> from the path and the query. A <paramref name="resumeToken"/> overrides the token in the query.
+    /// </summary>
     public RequestFields ReadFields(string? resumeToken = null)
     {
         const string ResumeToken = "resume_token";
@@ -25,7 +31,7 @@ internal sealed class HttpExchange(HttpContext http, HttpOperation operation, Ap
             fields.Set("namespace", space);
         foreach (var name in http.Request.RouteValues.Keys)
         {
-            // An application that serves these routes below its own may have further parameters.
+            // If an application serves these routes under its own prefix, the prefix may have parameters that aren't request fields.
             if (PathSegments.ValueOf(http.Request, operation.Pattern, name) is not { } value) continue;
             if (value != Placeholder || http.Request.Query[name] is not [{ Length: > 0 }]) fields.SetText(name, [value]);
         }
@@ -38,16 +44,16 @@ internal sealed class HttpExchange(HttpContext http, HttpOperation operation, Ap
         return fields;
     }
 
-    /// <summary>A node that is still starting answers when it has.</summary>
+    /// <summary>Returns the node, and waits for it if it is still starting.</summary>
     public Task<IApiNode> NodeAsync() => parts.WaitAsync(http.RequestAborted);
 
-    /// <summary>The service's answer to <see cref="Request"/>.</summary>
+    /// <summary>Calls the service with <see cref="Request"/>, and returns its response.</summary>
     public async Task<IMessage> CallAsync()
     {
         var node = await NodeAsync().ConfigureAwait(false);
         return await method.CallAsync(node, Request, new HttpCall(http, http.RequestAborted)).ConfigureAwait(false);
     }
 
-    /// <summary>Sends that answer.</summary>
+    /// <summary>Calls the service, and sends its response to the client as JSON.</summary>
     public async Task AnswerAsync() => await ProtoJson.WriteAsync(http, await CallAsync().ConfigureAwait(false)).ConfigureAwait(false);
 }

@@ -11,12 +11,12 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Api;
 
 /// <summary>
-/// Follows a workflow for one HTTP client. Who comes back with the last event's id after the end gets 204, which tells an
-/// EventSource not to come again.
+/// Serves the HTTP route that watches a workflow, by streaming the workflow's changes as server-sent events. A client that reconnects with
+/// the last event's ID after the workflow has finished gets status 204, which tells a browser's <c>EventSource</c> to stop reconnecting.
 /// </summary>
 internal static class WatchAnswer
 {
-    /// <summary>The header in which a client that reconnects names the last event it has seen.</summary>
+    /// <summary>The header in which a reconnecting client names the last event that it received.</summary>
     public const string LastEventId = "Last-Event-ID";
 
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
@@ -30,7 +30,8 @@ internal static class WatchAnswer
         catch (RpcException failure) when (!context.Response.HasStarted && EventStream.IsAskedFor(context.Request)
             && Problem.Of(failure) is { Error.Retryable: true } problem)
         {
-            // Other clients are told by the status when to come again.
+            // An `EventSource` gives up permanently after an error status, so it gets a successful response with a retry delay. Other
+            // clients get the status, which tells them when to retry.
             await new EventStream(context.Response, KeepAlive).PutOffAsync(problem, context.RequestAborted).ConfigureAwait(false);
         }
     }
@@ -45,7 +46,7 @@ internal static class WatchAnswer
             return;
         }
 
-        // One waits to be written while the next is made: a slow reader gets larger steps, not a longer queue.
+        // The channel holds one event while the next is produced. A slow reader therefore gets larger deltas instead of a longer queue.
         var events = Channel.CreateBounded<ServerEvent>(1);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         var watching = FollowAsync(service, request, events.Writer, new HttpCall(context, end.Token));
@@ -62,11 +63,13 @@ internal static class WatchAnswer
         if (!context.Response.HasStarted) context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>A snapshot or a delta: its id the resume token, its data the whole message.</summary>
+    /// <summary>
+    /// Converts a snapshot or a delta to an event. The event's ID is the resume token, and its data is the whole message.
+    /// </summary>
     public static ServerEvent EventOf(WatchWorkflowResponse message) =>
         new(message.Snapshot is null ? "delta" : "snapshot", message.ResumeToken.ToBase64(), ProtoJson.Text(message));
 
-    // Its failure goes the way of its events, to be thrown or told there.
+    // A failure is passed through the channel, so that the reader of the events can throw it or send it as an event.
     private static async Task FollowAsync(WorkflowsService service, WatchWorkflowRequest request, ChannelWriter<ServerEvent> events, HttpCall call)
     {
         try
@@ -76,7 +79,7 @@ internal static class WatchAnswer
         }
         catch (Exception failure)
         {
-            // Of any type: whoever reads the events would else wait for ever.
+            // Every exception must complete the channel, or the reader would wait forever.
             events.Complete(failure);
         }
     }

@@ -6,10 +6,13 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Calls;
 
-/// <summary>Failures of the API: a gRPC status with <see cref="V1.Error"/> in the trailer <c>swim-error-bin</c>.</summary>
+/// <summary>
+/// Creates and reads the API's errors. An error is an <c>RpcException</c> with a gRPC status, and with a <see cref="V1.Error"/> in the
+/// trailer <c>swim-error-bin</c>.
+/// </summary>
 internal static class ApiErrors
 {
-    /// <summary>The trailer's name.</summary>
+    /// <summary>The name of the trailer that holds the error details.</summary>
     public const string Trailer = "swim-error-bin";
 
     private const string Pushback = "grpc-retry-pushback-ms";
@@ -20,13 +23,14 @@ internal static class ApiErrors
     public static RpcException Of(StatusCode status, V1.Error error)
     {
         var trailers = new Metadata { { Trailer, error.ToByteArray() } };
-        // Stock clients with a retry policy wait for as long by themselves.
+        // A standard gRPC client with a retry policy honors this delay automatically.
         if (error.RetryAfterMs > 0) trailers.Add(Pushback, error.RetryAfterMs.ToString(CultureInfo.InvariantCulture));
         return new RpcException(new Status(status, error.Message), trailers);
     }
 
     public static RpcException Invalid(string message) => Of(StatusCode.InvalidArgument, "INVALID_ARGUMENT", message);
 
+    /// <summary>Converts the core's rejection of a command to an API error.</summary>
     public static RpcException Of(Refused refused) => refused.Reason switch
     {
         _ when refused.Call is { } call =>
@@ -43,10 +47,12 @@ internal static class ApiErrors
         _ => Of(StatusCode.Unavailable, refused.Code, refused.Message, true, refused.RetryAfter),
     };
 
-    /// <summary>The code of a failed call to another node; that of its status where it tells none.</summary>
+    /// <summary>Returns the error code of a failed call, or the name of its gRPC status if the call has no error details.</summary>
     public static string CodeOf(RpcException failure) => ErrorOf(failure)?.Code ?? failure.StatusCode.ToString();
 
-    /// <summary>Returns the run at which a failed call is to be repeated, or null.</summary>
+    /// <summary>
+    /// If a call failed because its run has continued as a new run, returns the run at which to repeat the call. Otherwise, returns null.
+    /// </summary>
     public static WorkflowId? SuccessorOf(RpcException failure) => WorkflowId.TryParse(ErrorOf(failure)?.Successor, out var id) ? id : null;
 
     public static RpcException Busy() =>

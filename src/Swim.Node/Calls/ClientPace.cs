@@ -1,6 +1,6 @@
 namespace Swim.Node.Calls;
 
-/// <summary>How much other calls need the memory that a call holds.</summary>
+/// <summary>Specifies how urgently other calls need the memory that a call holds.</summary>
 internal enum RoomDemand
 {
     None,
@@ -8,7 +8,10 @@ internal enum RoomDemand
     Urgent,
 }
 
-/// <summary>Judges a client's speed. It counts timer ticks instead of time, so a pause of this process isn't blamed on it.</summary>
+/// <summary>
+/// Tracks how fast a client sends a large request or reads a large response, to decide when to abort the call. It counts timer ticks
+/// instead of elapsed time, so that a pause of this process isn't blamed on the client.
+/// </summary>
 /// <param name="Silence">The time since the client last made progress.</param>
 /// <param name="Lag">How far the client is behind the minimum rate. Being fast earlier earns it no credit.</param>
 internal readonly record struct ClientPace(TimeSpan Silence, TimeSpan Lag)
@@ -25,6 +28,10 @@ internal readonly record struct ClientPace(TimeSpan Silence, TimeSpan Lag)
 
     public ClientPace AfterProgress(long bytes) => new(TimeSpan.Zero, Clamp(Lag - TimeSpan.FromSeconds(bytes / BytesPerSecondMin)));
 
+    /// <summary>
+    /// Returns true if the call should be aborted. A slow client is tolerated until other calls need the memory, unless it stops
+    /// completely.
+    /// </summary>
     public bool IsTooSlow(RoomDemand demand) =>
         demand == RoomDemand.None ? Silence >= SilenceMax : Lag >= (demand == RoomDemand.Urgent ? UrgentLagMax : LagMax);
 

@@ -3,7 +3,10 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Swim.Node.Calls;
 
-/// <summary>The body of a gRPC call, counted as it arrives. The server consumes none of a message until it has all of it.</summary>
+/// <summary>
+/// Wraps the body of a request, and reports the bytes that have arrived to the call's <c>TransferMonitor</c>, which may reject the request.
+/// The gRPC server consumes nothing until it has a whole message, so the buffer's length is the request's size so far.
+/// </summary>
 internal sealed class CountedBody(PipeReader body, Transfer request) : PipeReader, IRequestBodyPipeFeature
 {
     private long _buffered;

@@ -5,13 +5,14 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// The response body of a gRPC call. Small messages pass through. The rest of a large one is held here and sent in chunks, so that its
-/// <see cref="Transfer"/> can count it and see the client's progress.
+/// Wraps the response body of a gRPC call. Small messages pass through. The rest of a large message is buffered here and sent in chunks, so
+/// that the call's <see cref="Transfer"/> can account for the memory and observe the client's progress.
 /// </summary>
 internal sealed class CountedResponse(IHttpResponseBodyFeature body, Transfer transfer) : PipeWriter, IHttpResponseBodyFeature
 {
     private static readonly PipeOptions Unbounded = new(pauseWriterThreshold: 0, minimumSegmentSize: Transfer.ChunkBytes);
 
+    // Buffers the part of a response that exceeds one chunk. It is null while there is no such part.
     private Pipe? _overflow;
     private long _unflushed;
     private volatile bool _isCompleted;

@@ -3,14 +3,14 @@ using Grpc.Core;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// The context of a call within the process, or of an entry of a batch, on a node without TLS. It has no HTTP request. Its token
-/// already covers the deadline and the node's shutdown.
+/// The <c>ServerCallContext</c> for an in-process call, or for one entry of a batch, on a node without TLS. There is no HTTP request behind
+/// it. Its token already covers the deadline and the node's shutdown.
 /// </summary>
 internal sealed class DirectContext((string Parent, string State) trace, CancellationToken cancellation) : ServerCallContext
 {
     public (string Parent, string State) Trace => trace;
 
-    /// <summary>True if messages should name an application's settings instead of the options of <c>swim node</c>.</summary>
+    /// <summary>True if error messages should name the application's settings instead of the flags of <c>swim node</c>.</summary>
     public bool NamesSettings { get; init; }
 
     protected override string MethodCore => "";

@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// Adds <see cref="V1.Error"/> to failed calls that ended before or outside of a service: a message over the limit, a method that is
-/// not here. Outermost, since no interceptor sees those.
+/// Middleware that adds the <see cref="V1.Error"/> trailer to gRPC calls that failed before or outside a service method, such as for an
+/// oversized message or an unknown method. It is middleware because gRPC interceptors never see these failures.
 /// </summary>
 internal static partial class ErrorTrailer
 {
@@ -30,7 +30,8 @@ internal static partial class ErrorTrailer
 
     private static void Complete(HttpResponse response)
     {
-        // A response without a message carries its status among the headers. Read-only: all is sent, as after a deadline.
+        // A response without a message carries its status in the headers. The collection is read-only if everything has already been sent,
+        // as after a deadline.
         var place = response.HasStarted ? response.HttpContext.Features.Get<IHttpResponseTrailersFeature>()?.Trailers : response.Headers;
         if (place is not { IsReadOnly: false } || place.ContainsKey(ApiErrors.Trailer)) return;
         if (!int.TryParse(place["grpc-status"], out var number) || number == (int)StatusCode.OK) return;

@@ -8,18 +8,23 @@ using Swim.Node.Observability;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// Bounds the large requests that a node holds at once, from their first bytes to their answer. A request is refused and does not wait,
-/// since unread HTTP/2 streams would use up the window of their connection. Only bytes that have arrived count, and not the length
-/// that a sender announces. It also counts the responses that clients haven't read yet. Thread-safe.
+/// Middleware that limits the memory of the large requests that a node holds at once, from their first bytes until their response. It also
+/// accounts for responses that clients haven't read yet. This class is thread-safe.
 /// </summary>
-/// <param name="shares">While the other requests fill a buffer, a large one is refused.</param>
-/// <param name="heapBytes">What the whole process may use.</param>
+/// <remarks>
+/// A request that doesn't fit is rejected instead of delayed, because unread HTTP/2 streams would use up the flow-control window of their
+/// connection. Only bytes that have arrived count, not the length that the sender announces.
+/// </remarks>
+/// <param name="shares">
+/// The node's memory budgets. A large request is rejected while the other requests fill the budget for one buffer.
+/// </param>
+/// <param name="heapBytes">The heap limit of the whole process.</param>
 internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
 {
-    // A request is in memory as bytes, as text, and as what is read from that text.
+    // A request is in memory several times: as bytes, as text, and as the objects that are parsed from that text.
     private const int Copies = 6;
 
-    // A growing buffer and its successor, which is twice as large.
+    // While a request arrives, a growing buffer exists together with its replacement, which is twice as large.
     private const int CopiesWhileArriving = 3;
 
     private readonly Lock _gate = new();
@@ -35,7 +40,7 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
     /// <summary>True for an application's endpoints, which reject only what could fill the heap while it arrives.</summary>
     public bool IsInApplication { get; init; }
 
-    /// <summary>Once the other uploads hold this many bytes, a slow upload is in their way.</summary>
+    /// <summary>Once the other uploads hold this many bytes, a slow upload is considered to block them.</summary>
     public long CrowdedUploadBytes => IsInApplication ? heapBytes / Copies : Uploads.Limit;
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;
@@ -47,7 +52,7 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
     public Task InvokeAsync(HttpContext http, MethodRule rule, RequestDelegate next) =>
         rule.Audience is Audience.Users or Audience.Visitors ? CountAsync(http, next) : next(http);
 
-    /// <summary>Counts the bytes of a request that have arrived, or throws if there is no room for them.</summary>
+    /// <summary>Updates an upload's reservation to the bytes that have arrived so far. Throws if there is no capacity for them.</summary>
     public void Grow(BufferQuota.Reservation upload, long bytes)
     {
         if (bytes > RequestBytesMax) throw TooLarge();
@@ -62,6 +67,9 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
         throw Busy();
     }
 
+    /// <summary>
+    /// Aborts the call of a client that is too slow. Only the 1st, 2nd, 4th, 8th and so on are logged, so that the log isn't flooded.
+    /// </summary>
     public void Abort(HttpContext http)
     {
         var client = http.Connection.RemoteIpAddress;
@@ -88,7 +96,7 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
         }
         catch (Exception failure) when (transfer.IsAborted && failure is OperationCanceledException or IOException)
         {
-            // There is no client left to tell.
+            // The call was aborted, so there is no client left to report the error to.
         }
         finally
         {

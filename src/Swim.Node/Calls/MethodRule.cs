@@ -2,29 +2,42 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Calls;
 
-/// <summary>Who a method is for.</summary>
+/// <summary>Specifies which kind of caller may call an API method on a node with TLS.</summary>
 internal enum Audience
 {
     Nobody,
 
-    /// <summary>Also in the clear: most probes know no TLS.</summary>
+    /// <summary>Health probes. They need no token and may use plaintext, because most probes don't support TLS.</summary>
     Probes,
 
-    /// <summary>Everybody who comes by TLS.</summary>
+    /// <summary>Anyone who connects over TLS, even without a token.</summary>
     Visitors,
+
+    /// <summary>Callers whose token has the method's role.</summary>
     Users,
+
+    /// <summary>Callers whose token has the method's role, and other nodes of the cluster.</summary>
     UsersAndNodes,
+
+    /// <summary>Other nodes, which authenticate with a certificate.</summary>
     Nodes,
+
+    /// <summary>Callers whose token allows them to serve a pool.</summary>
     Workers,
+
+    /// <summary>New nodes that have a join token.</summary>
     Joiners,
 }
 
-/// <summary>What a method asks of its caller. An HTTP route has the rule of its gRPC method, where there is one.</summary>
+/// <summary>
+/// The access requirements of an API method, which a node with TLS checks before it reads the request. An HTTP route shares the rule of its
+/// gRPC method, if it has one.
+/// </summary>
 internal sealed record MethodRule(string Name, Audience Audience, Role Role = Role.None)
 {
-    /// <summary>True if each call is in the audit trail, not only a refused one.</summary>
+    /// <summary>True if every call is written to the audit trail. Otherwise, only rejected calls are.</summary>
     public bool IsAudited => Role > Role.Read || Audience is Audience.Workers or Audience.Joiners;
 
-    /// <summary>True if the node streams its answer to one request, for as long as the caller listens.</summary>
+    /// <summary>True if the node streams responses to a single request for as long as the caller listens.</summary>
     public bool IsWatch { get; init; }
 }

@@ -8,15 +8,18 @@ using Swim.Core.Primitives;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// Keeps what a failed call says within what clients read: most take 8 KiB of headers or trailers, and show nothing at all of more. The HTTP port, which asks
-/// the same services, says everything.
+/// A gRPC interceptor that shortens long error messages. Most gRPC clients accept only 8 KiB of headers or trailers, and show nothing at
+/// all if there is more. The HTTP port calls the same services without this limit.
 /// </summary>
 internal sealed class TrailerLimit : Interceptor
 {
-    /// <summary>Bytes on the wire of the message, and of the same again within <see cref="ApiErrors.Trailer"/>; what is left is for what the server and proxies add.</summary>
+    /// <summary>
+    /// The limit for the encoded message in <c>grpc-message</c> plus its copy in <see cref="ApiErrors.Trailer"/>. The rest of the 8 KiB is
+    /// left for headers that the server and proxies add.
+    /// </summary>
     public const int BytesMax = 7 << 10;
 
-    // .NET's own client takes 64 KiB, and programs that use it have always been told all.
+    // The .NET client accepts 64 KiB, and programs that use it rely on getting the whole message.
     private const string Unlimited = "grpc-dotnet/";
 
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
@@ -44,7 +47,10 @@ internal sealed class TrailerLimit : Interceptor
         }
     }
 
-    /// <summary>The first lines of <paramref name="message"/> that fit, and how many there are besides; a first line that does not fit is cut.</summary>
+    /// <summary>
+    /// Returns the first lines of <paramref name="message"/> that fit, followed by the number of omitted lines. If even the first line
+    /// doesn't fit, it is truncated.
+    /// </summary>
     public static string Shorten(string message)
     {
         if (ThirdsOf(message) <= 3 * BytesMax) return message;
@@ -81,7 +87,8 @@ internal sealed class TrailerLimit : Interceptor
         return new RpcException(new Status(failure.StatusCode, message), new Metadata { { ApiErrors.Trailer, error.ToByteArray() } });
     }
 
-    // A third of a byte is the unit: base64 takes four bytes for three. grpc-message takes three for each that is not plain.
+    // Returns the encoded size of both copies of a string, in thirds of a byte. Each UTF-8 byte costs 4 thirds in base64 and 3 thirds in
+    // grpc-message. It costs 6 more if grpc-message percent-encodes it.
     private static int ThirdsOf(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);

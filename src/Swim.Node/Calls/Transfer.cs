@@ -5,13 +5,16 @@ using Swim.Node.Hosting;
 
 namespace Swim.Node.Calls;
 
-/// <summary>Counts the memory of one network call, and aborts the call if its client holds that memory for too long. Thread-safe.</summary>
+/// <summary>
+/// Accounts for the memory that one network call holds for a large request or response, and aborts the call if a slow client holds that
+/// memory for too long. <c>LargeRequestLimiter</c> attaches an instance to each request as an HTTP feature. This class is thread-safe.
+/// </summary>
 internal sealed class Transfer(LargeRequests all, HttpContext http) : IDisposable
 {
     /// <summary>Responses are written in chunks of this size, because the server reports no progress within a write.</summary>
     public const int ChunkBytes = 32 << 10;
 
-    // The message that a response was made from may still be in memory.
+    // A response counts twice, because the message that it was serialized from may still be in memory.
     private const int ResponseCopies = 2;
 
     private readonly Lock _lock = new();
@@ -24,9 +27,10 @@ internal sealed class Transfer(LargeRequests all, HttpContext http) : IDisposabl
     private bool _isWaiting;
     private bool _isDisposed;
 
-    /// <summary>Gets the bytes that the request counts for.</summary>
+    /// <summary>Gets the number of bytes that are reserved for the request.</summary>
     public long Bytes => _upload?.Bytes ?? 0;
 
+    /// <summary>Gets the reservation that the call obtains before the core's large reply is passed to it.</summary>
     public AnswerLease Answer { get; } = new();
 
     public bool IsAborted { get; private set; }
@@ -48,7 +52,7 @@ internal sealed class Transfer(LargeRequests all, HttpContext http) : IDisposabl
         while (!bytes.IsEmpty);
     }
 
-    /// <summary>Records the total size of the request so far, and throws if there is no room for it.</summary>
+    /// <summary>Records the total size of the request so far. Throws if there is no capacity for it.</summary>
     public void OnArrived(long bytes)
     {
         if (bytes < MemoryShares.LargeValueBytes || bytes <= _arrived) return;
@@ -80,6 +84,7 @@ internal sealed class Transfer(LargeRequests all, HttpContext http) : IDisposabl
         }
     }
 
+    /// <summary>Records that the client has sent or read some bytes, and that the call is no longer waiting for it.</summary>
     public void EndWait(long transferredBytes)
     {
         lock (_lock) (_isWaiting, _pace) = (false, _pace.AfterProgress(transferredBytes));
@@ -93,7 +98,7 @@ internal sealed class Transfer(LargeRequests all, HttpContext http) : IDisposabl
         Answer.Close();
     }
 
-    // The server reuses the context after the call, so the lock keeps the call from finishing while it is being aborted.
+    // The server reuses the `HttpContext` after the call, so the lock keeps the call from finishing while it is being aborted.
     private void OnTick()
     {
         lock (_lock)
@@ -101,6 +106,8 @@ internal sealed class Transfer(LargeRequests all, HttpContext http) : IDisposabl
             if (_isDisposed || IsAborted) return;
             ReleaseAnswerIfRoom();
             var demand = MeasureDemand();
+
+            // A client is timed only while the call is waiting for it and holds some memory.
             if (!_isWaiting || (Bytes == 0 && _unread is not { Bytes: > 0 } && Answer.Current is null)) return;
             _pace = _pace.AfterTick();
             if (!_pace.IsTooSlow(demand)) return;

@@ -4,13 +4,17 @@ using System.Net.Sockets;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>Under which host the others reach this node.</summary>
+/// <summary>Determines the host name or IP address that this node advertises, which other nodes use to reach it.</summary>
 internal static class Advertised
 {
-    /// <summary>What was set, else the address it listens on, else one of the machine's own, else its name.</summary>
+    /// <summary>
+    /// Returns the first of these that is available: the configured host, the specific address that the node listens on, a detected address
+    /// of this machine, or the machine's name.
+    /// </summary>
     public static string HostOf(NodeOptions options)
     {
-        // In the spelling that a resolved name has: the others compare the two.
+        // Other nodes compare an ephemeral node's address with the resolved addresses of the seeds, so it must be in the same normalized
+        // form.
         if (options.Ephemeral && IPAddress.TryParse(options.Advertise, out var address)) return address.ToString();
         if (options.Advertise is { } advertise) return advertise;
         var bind = IPAddress.Parse(options.Bind);
@@ -18,8 +22,8 @@ internal static class Advertised
     }
 
     /// <summary>
-    /// Returns the first address, unless it is link-local and there is another. On Fargate, the first interface leads only to the host.
-    /// A gateway decides only in that case, because a cluster may well use a private network that has none.
+    /// Returns the first address, unless it is link-local and there is another. On AWS Fargate, the first interface leads only to the host.
+    /// An address with a gateway is preferred only in that case, because a cluster may use a private network that has no gateway.
     /// </summary>
     public static IPAddress? Choose(IReadOnlyList<(IPAddress Address, bool HasGateway)> candidates)
     {

@@ -12,6 +12,7 @@ internal static class ClusterKeys
 
     public static bool AreFromConfiguration(NodeOptions options) => options.Keys is not null && !HasFile(options);
 
+    /// <summary>Returns a message for each error in the configured keys.</summary>
     public static IEnumerable<string> FaultsIn(NodeOptions options)
     {
         var faults = new List<string>();

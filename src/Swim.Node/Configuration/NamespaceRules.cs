@@ -1,6 +1,9 @@
 namespace Swim.Node.Configuration;
 
-/// <summary>The rules of <c>--http-namespace</c>: where an HTTP request names its namespace.</summary>
+/// <summary>
+/// Parses the rules of <c>--http-namespace</c>, which specify the part of an HTTP request that selects its namespace: the host name, the
+/// path or a header. A rule can also specify a fixed namespace.
+/// </summary>
 internal sealed class NamespaceRules(string? setting)
 {
     public IReadOnlyList<(string Kind, string Value)> All { get; } =
@@ -13,7 +16,7 @@ internal sealed class NamespaceRules(string? setting)
     public IEnumerable<string> Faults => All.Where(static rule => !IsValid(rule.Kind, rule.Value)).Select(static rule =>
         $"--http-namespace '{rule.Kind}:{rule.Value}' is not a rule: write host:DOMAIN, path[:/BASE], header[:NAME] or fixed:NAMESPACE.");
 
-    /// <summary>The host names that carry a namespace.</summary>
+    /// <summary>The wildcard patterns of the host names that select a namespace.</summary>
     public IEnumerable<string> Hosts => All.Where(static rule => rule.Kind == "host").Select(static rule => "*." + rule.Value);
 
     private static bool IsValid(string kind, string value) => kind switch

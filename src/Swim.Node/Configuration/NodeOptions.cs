@@ -61,7 +61,7 @@ public sealed record NodeOptions
     /// <remarks>Use <c>0.0.0.0</c> for all IPv4 addresses, or <c>::</c> to include IPv6.</remarks>
     public string Bind { get; init => (field, IsBindGiven) = (value, true); } = "127.0.0.1";
 
-    /// <summary>False while <see cref="Bind"/> is its default, which joining may replace.</summary>
+    /// <summary>False while <see cref="Bind"/> has its default value, which joining with a token may replace.</summary>
     internal bool IsBindGiven { get; private init; }
 
     /// <summary>
@@ -301,10 +301,15 @@ public sealed record NodeOptions
     /// <remarks>The limit applies only when TLS is on. It allows bursts of twice this number of calls.</remarks>
     public int CallsPerSecond { get; init; } = 5_000;
 
-    /// <summary>Gives the date for certificates and tokens, the ticks of the state loop, and the timers of a node that has left.</summary>
+    /// <summary>
+    /// The clock for the dates of certificates and tokens, the monotonic time of the state loop, and the timers of a node that has left its
+    /// cluster.
+    /// </summary>
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>True where a platform replaces one node after the other, and waits for each.</summary>
+    /// <summary>
+    /// True if the options suggest that a platform replaces the nodes one at a time, and waits for each to become healthy.
+    /// </summary>
     internal bool IsRolledOut => InitialMembers is not null || Ephemeral;
 
     internal bool HasTls => Tls is TlsMode.On or TlsMode.Offer;
@@ -375,11 +380,13 @@ public sealed record NodeOptions
     /// </returns>
     public IEnumerable<string> Validate() => OptionFaults.In(this);
 
+    /// <summary>The node's memory limit, divided into budgets.</summary>
     internal MemoryShares Memory => new(Math.Min(
         GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryMib is { } mib ? (long)mib << 20 : MemoryShares.Unbounded));
 
     internal int SegmentBytes => Math.Min(CheckpointMib << 20, LogSegmentBytes);
 
+    /// <summary>The thresholds for archiving finished workflows to history files.</summary>
     private SealingOptions Sealing => HistoryAfterMib == 0
         ? new() { BeginBytes = 16 << 10, Quiet = TimeSpan.FromSeconds(1) }
         : new() { BeginBytes = (long?)HistoryAfterMib << 20 };
@@ -389,18 +396,19 @@ public sealed record NodeOptions
     /// <summary>Null unless the application has called <c>DiscoverThrough</c>.</summary>
     internal DiscoveryOptions? Discovery { get; init; }
 
-    /// <summary>The tools of the application that is this node.</summary>
+    /// <summary>The names of the handlers in the application that hosts this node.</summary>
     internal IReadOnlySet<string> OwnTools { get; init; } = FrozenSet<string>.Empty;
 
     /// <summary>The pools that callers of <c>MapSwim</c> can't submit work for, or null.</summary>
     internal ReservedPools? ReservedPools { get; init; }
 
-    /// <summary>Whether a debugger is attached. Only tests have another source.</summary>
+    /// <summary>Returns true if a debugger is attached. Only tests replace it.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
-    /// <summary>Where the ticks of schedules come from. Only tests have another source.</summary>
+    /// <summary>Computes a schedule's occurrences from a cron expression and a time zone. Only tests replace it.</summary>
     internal Func<string, string, ScheduleTicks?> TicksOf { get; init; } = CronTimes.Of;
 
+    /// <summary>Creates the settings for the state core.</summary>
     internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) => new(self, clusterId, Replicas)
     {
         Forgetting = Forgetting,

@@ -116,7 +116,8 @@ public static class NodeSettings
         return options;
     }
 
-    // Kubernetes sets SWIM_GRPC_PORT=tcp://10.96.0.7:7400 in every container where a service is called swim-grpc.
+    // Reads a setting's environment variable. A URL in a port variable is ignored, because Kubernetes sets variables such as
+    // SWIM_GRPC_PORT=tcp://10.96.0.7:7400 in every container if a service is named swim-grpc.
     internal static string? VariableOf(NodeSetting setting, Func<string, string?> environment) =>
         SettingText.Variable(environment, setting.Variable) is { } text && !(setting.Name.EndsWith("-port", StringComparison.Ordinal) && text.Contains("://", StringComparison.Ordinal)) ? text : null;
 
@@ -210,7 +211,7 @@ public static class NodeSettings
         return int.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var share) ? options with { CentreShare = share } : null;
     }
 
-    // YAML turns a bare on into true.
+    // Boolean values are accepted too, because YAML converts an unquoted `on` to `true`.
     private static NodeOptions? Tls(NodeOptions options, string text, out string fault)
     {
         fault = "must be on, offer or off.";

@@ -9,7 +9,9 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>Finds what is wrong with <see cref="NodeOptions"/>, all of it, before anything starts.</summary>
+/// <summary>
+/// Validates <see cref="NodeOptions"/> before the node starts. It reports all errors at once, each with the flag to change.
+/// </summary>
 internal static class OptionFaults
 {
     private const int SlotsMax = 100_000;
@@ -38,7 +40,6 @@ internal static class OptionFaults
         if (options.Name is "") yield return "--name is empty: give a name, or omit the option.";
     }
 
-    // All nodes hold and pass on what one says of itself.
     private static IEnumerable<string> Scheduling(NodeOptions options)
     {
         if (options.Aging < TimeSpan.FromSeconds(1)) yield return "--aging is too short: give 1s or more.";
@@ -55,6 +56,7 @@ internal static class OptionFaults
             yield return $"--capabilities has {bytes - MemberMeta.StringBytesMax} bytes too many: use fewer or shorter names.";
     }
 
+    // The size of a node's metadata is limited, because every member stores it and gossips it.
     private static IEnumerable<string> Tags(NodeOptions options)
     {
         if (MemberTags.FaultIn(options.Tags) is { } fault) yield return $"--tags {fault}";

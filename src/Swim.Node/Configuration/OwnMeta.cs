@@ -7,13 +7,15 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>What a node says of itself to the others.</summary>
+/// <summary>
+/// Builds this node's <c>MemberMeta</c>: the name, addresses, capabilities and versions that it announces to the other members.
+/// </summary>
 internal static class OwnMeta
 {
     // A member record must name its gRPC and UDP ports, even if the node has opened none.
     private const int UnusedPort = 1;
 
-    /// <summary>By its options and the ports in use.</summary>
+    /// <summary>Builds the metadata from the options and the ports that are actually in use.</summary>
     public static MemberMeta Of(NodeOptions options, int grpcPort, int httpPort, int udpPort)
     {
         var name = options.Name ?? string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}-{grpcPort}");
@@ -30,17 +32,20 @@ internal static class OwnMeta
         };
     }
 
-    /// <summary>Those of its tools, and those that its operator names.</summary>
+    /// <summary>Returns the capabilities of the built-in tools and the configured capabilities, separated by spaces.</summary>
     public static string CapabilitiesOf(NodeOptions options)
     {
         string[] ofTools = options.AllowShell ? [ToolCatalog.ShellCapability, ToolCatalog.HttpCapability] : [ToolCatalog.HttpCapability];
         return string.Join(' ', ofTools.Union(options.Capabilities));
     }
 
-    /// <summary>How many bytes it takes at most, whatever ports are free; 0 where the options do not say where it is reached.</summary>
+    /// <summary>
+    /// Returns the largest possible size of the metadata, whichever ports are chosen. Returns 0 if the bind address is invalid.
+    /// </summary>
     public static int BytesAtMost(NodeOptions options) =>
         IPAddress.TryParse(options.Bind, out _) ? Of(options, ushort.MaxValue, ushort.MaxValue, ushort.MaxValue).BytesAtMost : 0;
 
+    /// <summary>Returns the percentage of workflows that this node offers to plan as the central scheduler.</summary>
     private static int CentreShareOf(NodeOptions options) => options.Orchestrator switch
     {
         OrchestratorMode.Centralized => Centre.ShareOfAll,

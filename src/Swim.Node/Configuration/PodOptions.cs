@@ -2,10 +2,10 @@ using System.Net;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>What is wrong with the options for equal instances that a platform starts and replaces.</summary>
+/// <summary>Validates the options for deployments in which a platform such as Kubernetes starts and replaces identical instances.</summary>
 internal static class PodOptions
 {
-    /// <summary>The longest of their times.</summary>
+    /// <summary>The upper limit for each of the timeouts that this class validates.</summary>
     public static readonly TimeSpan TimeMax = TimeSpan.FromDays(1);
 
     public static IEnumerable<string> FaultsIn(NodeOptions options)

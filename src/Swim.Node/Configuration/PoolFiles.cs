@@ -5,7 +5,10 @@ using Swim.Node.Documents;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>What the files of <c>--pools</c> and <c>--mcp-servers</c> say. The folders of programs are absolute here.</summary>
+/// <summary>
+/// Reads and validates the files that <c>--pools</c> and <c>--mcp-servers</c> name. A program's working directory is resolved relative to
+/// its file, so all directories in the result are absolute.
+/// </summary>
 internal sealed class PoolFiles
 {
     private const int BytesMax = DocumentLimits.YamlBytesMax;
@@ -25,7 +28,7 @@ internal sealed class PoolFiles
 
     public IReadOnlyList<McpServerSettings> Servers { get; }
 
-    /// <summary>All that is wrong, each with its option, file and place.</summary>
+    /// <summary>All errors, each with its flag, file and position.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
     private static ProgramSettings Beside(string file, ProgramSettings program) =>

@@ -1,6 +1,9 @@
 namespace Swim.Node.Configuration;
 
-/// <summary>Every submitter can read what <c>--secrets</c> offers. With the cluster's key there, each would be admin.</summary>
+/// <summary>
+/// Rejects a <c>--secrets</c> source that would expose the cluster's keys or the node's tokens. Anyone who can submit a workflow can read
+/// every secret in that source, and the cluster key would make that user an administrator.
+/// </summary>
 internal static class SecretsCheck
 {
     private static readonly string[] Variables = ["env:SWIM_JOIN", "env:SWIM__NODE__JOIN", "env:SWIM_TOKEN"];

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>What the flags of <c>swim node</c> are called in the configuration of an application.</summary>
+/// <summary>
+/// Maps the flags of <c>swim node</c> to the configuration keys that an application uses for the same settings. Error messages are written
+/// with flags, and are translated for a node that runs in an application.
+/// </summary>
 internal static partial class SettingNames
 {
     public const string Section = "Swim:Node";
@@ -10,11 +13,13 @@ internal static partial class SettingNames
     private static readonly Dictionary<string, string> ByFlag =
         NodeSettings.All.ToDictionary(static setting => setting.Option, static setting => $"{Section}:{KeyOf(setting)}");
 
-    /// <summary><c>GrpcPort</c> for <c>--grpc-port</c>.</summary>
+    /// <summary>Returns a setting's configuration key, such as <c>GrpcPort</c> for <c>--grpc-port</c>.</summary>
     public static string KeyOf(NodeSetting setting) =>
         string.Concat(setting.Name.Split('-').Select(static word => char.ToUpperInvariant(word[0]) + word[1..]));
 
-    /// <summary>A message for an application. What stands in quotes is a command or a user's text, and stays.</summary>
+    /// <summary>
+    /// Replaces the flags in a message with configuration keys. Text in single quotes is a command or user input, and isn't changed.
+    /// </summary>
     public static string InPlaceOfFlags(string message) => !message.Contains("--", StringComparison.Ordinal)
         ? message
         : QuoteOrFlag().Replace(message, static found => ByFlag.GetValueOrDefault(found.Value, found.Value));

@@ -1,23 +1,25 @@
 namespace Swim.Node.Configuration;
 
-/// <summary>When a loop counts as standing still. Only tests have other times.</summary>
+/// <summary>
+/// The timeouts after which the watchdog considers a node stalled, and the delay before a failed node restarts. Only tests change them.
+/// </summary>
 internal sealed record StallTimes
 {
-    /// <summary>Between two looks.</summary>
+    /// <summary>The interval between two checks by the watchdog.</summary>
     public TimeSpan Period { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After so long at one input, the node reports it and has others take over.</summary>
+    /// <summary>After a loop has spent this long on one input, the node reports a stall and lets its peers take over.</summary>
     public TimeSpan Notice { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>The same for one file operation. It leaves the peers time to take over within 30 seconds.</summary>
+    /// <summary>The corresponding timeout for one file operation. It leaves the peers enough time to take over within 30 seconds.</summary>
     public TimeSpan DiskNotice { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>The same for a blocked thread pool.</summary>
+    /// <summary>The corresponding timeout for a blocked thread pool.</summary>
     public TimeSpan ThreadPoolNotice { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The delay before an application restarts its failed node. It doubles with each restart that fails.</summary>
     public TimeSpan RestartDelay { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After so long it ends: only a new process can go on.</summary>
+    /// <summary>After a loop has stalled for this long, the node fails, because only a restart can help.</summary>
     public TimeSpan End { get; init; } = TimeSpan.FromSeconds(80);
 }

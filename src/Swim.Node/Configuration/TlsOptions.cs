@@ -2,13 +2,15 @@ using Swim.Client.Security;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>What the options and the data directory say about TLS, before a node starts.</summary>
+/// <summary>
+/// Determines the effective TLS mode from the options and the data directory, and validates the TLS options before the node starts.
+/// </summary>
 internal static class TlsOptions
 {
     public const string WouldFound = "--tls needs the keys of the cluster that this node belongs to; new ones would found another. "
         + "Give --join TOKEN ('swim token join' on a member prints one), or the same --keys-file on every node.";
 
-    /// <summary>What can be told from the options alone.</summary>
+    /// <summary>Returns a message for each error that can be detected without contacting another node.</summary>
     public static IEnumerable<string> FaultsIn(NodeOptions options)
     {
         if (options.CallsPerSecond is < 1 or > 1_000_000)
@@ -23,7 +25,10 @@ internal static class TlsOptions
             yield return $"--join {fault}";
     }
 
-    /// <summary>A node that made or fetched its keys stays closed when the option is forgotten.</summary>
+    /// <summary>
+    /// Returns the effective TLS mode, or null if nothing specifies one. A node that generated or fetched its keys keeps requiring TLS even
+    /// if the option is later omitted.
+    /// </summary>
     public static TlsMode? ModeOf(NodeOptions options) => options.Tls
         ?? (options.Join is not null || (options.KeysFile is null && File.Exists(new SecurityFiles(options.DataDirectory).Keys))
             ? TlsMode.On : null);

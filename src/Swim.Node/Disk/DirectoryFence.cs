@@ -8,30 +8,41 @@ namespace Swim.Node.Disk;
 /// </summary>
 internal sealed class DirectoryFence(string directory)
 {
+    /// <summary>The name of the file that holds the random token of the process that last opened the directory.</summary>
     public const string OwnerFile = "owner";
 
     private const int IdBytes = 8;
 
     private readonly byte[] _token = Guid.NewGuid().ToByteArray();
     private volatile bool _hasWrittenToken;
+
+    // The identity that this process last wrote, and the path of its file. It is null until `Expect` is called.
     private volatile Claim? _claim;
     private volatile bool _isTakenOver;
 
-    /// <summary>Whether <see cref="ThrowIfTakenOver"/> rereads the file, which is worth its cost only if the lock is unreliable.</summary>
+    /// <summary>
+    /// True if <see cref="ThrowIfTakenOver"/> rereads the files. That is worth its cost only if the directory's lock is unreliable.
+    /// </summary>
     public bool ChecksEveryWrite { get; set; }
 
     public string Message =>
         $"Another process has opened the data directory {directory}, whose file locks don't work. This node has stopped writing to it. "
         + "Give each instance its own directory on a local disk.";
 
-    /// <summary>Call this before writing <paramref name="identity"/>, a node ID and a big-endian epoch, to the file.</summary>
+    /// <summary>
+    /// Records the identity that this process is about to write to a file. An <paramref name="identity"/> is a node ID followed by a
+    /// big-endian epoch.
+    /// </summary>
     public void Expect(string file, byte[] identity)
     {
         ThrowIfTakenOver();
         _claim = new Claim(Path.Combine(directory, file), identity);
     }
 
-    /// <summary>Processes that start together choose the same epoch. With this token, at most one of them continues.</summary>
+    /// <summary>
+    /// Writes a random token to the directory. Processes that start at the same time choose the same epoch, and the token ensures that at
+    /// most one of them continues.
+    /// </summary>
     public void WriteToken(IDisk disk)
     {
         try
@@ -53,7 +64,9 @@ internal sealed class DirectoryFence(string directory)
         if (ChecksEveryWrite ? IsTakenOver() : _isTakenOver) throw new DiskException(Message);
     }
 
-    /// <summary>Rereads the identity file. Once true, the result stays true.</summary>
+    /// <summary>
+    /// Rereads the token and the identity file, and returns true if another process has written them. Once true, the result stays true.
+    /// </summary>
     public bool IsTakenOver()
     {
         Span<byte> token = stackalloc byte[_token.Length];
@@ -61,7 +74,8 @@ internal sealed class DirectoryFence(string directory)
         if (_isTakenOver || _claim is not { } claim) return _isTakenOver;
         Span<byte> stored = stackalloc byte[claim.Identity.Length];
         if (!TryRead(claim.Path, stored)) return false;
-        // This process may have raised its own epoch during the read. A lower epoch in the file is its own, or comes from a cache.
+        // This process may have raised its own epoch during the read, so read the expected value again. A lower epoch in the file was
+        // written by this process, or comes from a cache.
         var own = _claim.Identity.AsSpan();
         if (!stored.StartsWith(own[..IdBytes]) || stored.SequenceCompareTo(own) > 0) _isTakenOver = true;
         return _isTakenOver;
@@ -76,7 +90,7 @@ internal sealed class DirectoryFence(string directory)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A share that is reconnecting is no evidence of another process.
+            // A network share that is reconnecting is no evidence of another process.
             return false;
         }
     }

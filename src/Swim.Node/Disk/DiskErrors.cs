@@ -3,10 +3,12 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 
-/// <summary>Turns what .NET throws at a file operation into the disk's own exceptions.</summary>
+/// <summary>
+/// Converts the exceptions of .NET file operations to <c>DiskException</c>, or to <c>DiskFullException</c> if the disk is full.
+/// </summary>
 internal static class DiskErrors
 {
-    /// <summary>Runs <paramref name="operation"/>; <paramref name="what"/> names it in the message of a failure.</summary>
+    /// <summary>Runs an operation, and converts its exceptions. The description names the operation in the error message.</summary>
     public static T Translated<T>(string what, Func<T> operation)
     {
         try
@@ -26,7 +28,7 @@ internal static class DiskErrors
         return true;
     });
 
-    /// <summary>The exception that stands for <paramref name="error"/>.</summary>
+    /// <summary>Returns the disk exception that corresponds to <paramref name="error"/>.</summary>
     public static DiskException Translate(string what, Exception error)
     {
         return HostPlatform.Current.IsDiskFull(error)

@@ -5,13 +5,13 @@ using Swim.Node.Platform;
 namespace Swim.Node.Disk;
 
 /// <summary>
-/// Watches how much room the history has left, and how quickly it grows. Deleting needs the log and checkpoints, so room for those is kept:
-/// a disk that the history had filled could never be emptied.
+/// Tracks how much disk space is left for history files, which archive finished workflows, and how quickly those files grow. It keeps a
+/// reserve for the log and checkpoints. Deleting workflows requires writing to both, so a completely full disk could never be emptied.
 /// </summary>
-/// <param name="logBytes">What the log may grow by until a checkpoint replaces it, with the files that it prepares.</param>
+/// <param name="logBytes">The space that the log can take before a checkpoint replaces it, including its preallocated files.</param>
 internal sealed class DiskSpace(long logBytes)
 {
-    // The files that are written while old ones are emptied.
+    // Space for the new history files that are written while old ones are compacted.
     private const long RewriteBytes = 32 << 20;
 
     private static readonly TimeSpan SamplePeriod = TimeSpan.FromMinutes(1), GrowthWindow = TimeSpan.FromDays(1);
@@ -19,16 +19,19 @@ internal sealed class DiskSpace(long logBytes)
     private readonly Queue<(long Ticks, long Bytes)> _samples = [];
     private long _sampleTicks = long.MinValue;
 
-    /// <summary>Null where the file system does not say.</summary>
+    /// <summary>The free space, or null if the file system doesn't report it.</summary>
     public long? FreeBytes { get; private set; }
 
-    /// <summary>Never for a node without history files.</summary>
+    /// <summary>True if the free space is below the reserve. It is always false for a node without history files.</summary>
     public bool IsShort { get; private set; }
 
-    /// <summary>Until it <see cref="IsShort"/>, if the history grows as in the last day; null where that has not grown.</summary>
+    /// <summary>
+    /// The time until <see cref="IsShort"/> becomes true, if the history keeps growing as it did in the last day. It is null if the history
+    /// hasn't grown.
+    /// </summary>
     public TimeSpan? Lasts { get; private set; }
 
-    /// <summary>Of the file system that has the directory.</summary>
+    /// <summary>Returns the free space of the file system that contains a directory, or null if it can't be read.</summary>
     public static long? FreeBytesOf(string directory)
     {
         try
@@ -45,7 +48,8 @@ internal sealed class DiskSpace(long logBytes)
     {
         // The log grows to the size of the checkpoint, and then a second checkpoint is written beside the first.
         var reserve = logBytes + (2 * checkpointBytes) + RewriteBytes;
-        // Free space swings with each checkpoint, and the refusals are not to follow each swing.
+        // Free space fluctuates with each checkpoint. The hysteresis keeps the node from switching between accepting and rejecting
+        // workflows each time.
         IsShort = history.Files > 0 && freeBytes < (IsShort ? reserve + (reserve / 8) : reserve);
         FreeBytes = freeBytes;
         Lasts = history.Files > 0 && freeBytes is { } free && GrowthOf(now, history.Bytes) is > 0 and var perSecond
@@ -53,7 +57,7 @@ internal sealed class DiskSpace(long logBytes)
             : null;
     }
 
-    // In bytes a second; 0 in the first minute.
+    // Records a sample if one is due, and returns the history's growth in bytes per second. Returns 0 during the first minute.
     private double GrowthOf(Now now, long bytes)
     {
         if (now.Ticks >= _sampleTicks)

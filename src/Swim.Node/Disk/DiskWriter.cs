@@ -18,7 +18,7 @@ public sealed class DiskWriter : IDisposable
     private readonly DiskEvents _events;
     private readonly Thread _thread;
 
-    // Guarded by the gate.
+    // These fields are guarded by `_gate`.
     private List<(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets)> _queue = [];
     private long _queuedBytes;
     private long _position;
@@ -26,7 +26,7 @@ public sealed class DiskWriter : IDisposable
     private Exception? _failure;
     private CheckpointPiece? _piece;
 
-    // The writer thread's own.
+    // Only the writer thread changes these fields, except that any thread can set `_isCheckpointWanted`.
     private List<(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets)> _batch = [];
     private bool _isFull;
     private long _told;
@@ -142,7 +142,8 @@ public sealed class DiskWriter : IDisposable
         }
     }
 
-    // Waits for records or a piece and takes all there are; false when the writer stops and none are left.
+    // Waits for records or a checkpoint piece, and takes everything that is queued. Returns false if the writer is stopping and nothing is
+    // left.
     private bool TakeBatch()
     {
         lock (_gate)
@@ -151,14 +152,15 @@ public sealed class DiskWriter : IDisposable
             _batch.Clear();
             (_batch, _queue) = (_queue, _batch);
             _queuedBytes = 0;
-            // Not at the end: it holds up whoever waits for the node to stop.
+            // A checkpoint piece is discarded during shutdown, because writing it would only delay the shutdown.
             (_pieceInHand, _piece) = (_isStopping ? null : _piece, null);
             Monitor.PulseAll(_gate);
             return _batch.Count > 0 || _pieceInHand is not null;
         }
     }
 
-    // False when the writer was told to stop while the disk was full: what follows must not take the position of what is missing.
+    // Writes and syncs the batch. Returns false if the writer was stopped while the disk was full. Nothing more may be written then,
+    // because later records would take the positions of the missing ones.
     private bool Persist()
     {
         if (_batch.Count == 0) return true;
@@ -187,7 +189,7 @@ public sealed class DiskWriter : IDisposable
         _events.OnCheckpointDue();
     }
 
-    // The records that it may tell of were taken with it or before it, so they are durable.
+    // Any records that the piece reflects were taken in the same batch or an earlier one, so they are already durable.
     private void WritePiece()
     {
         if (_pieceInHand is null) return;
@@ -211,7 +213,7 @@ public sealed class DiskWriter : IDisposable
             }
             catch (DiskFullException)
             {
-                // What came before is durable, and may be told of meanwhile.
+                // Earlier records may already be durable, and can be reported while the writer waits for space.
                 TellDurable();
                 SetFull(true);
                 if (!WaitToRetry()) return false;
@@ -233,7 +235,7 @@ public sealed class DiskWriter : IDisposable
         _events.OnFullChanged(isFull);
     }
 
-    // False when the writer is to stop instead.
+    // Waits for the retry interval. Returns false if the writer should stop instead.
     private bool WaitToRetry()
     {
         lock (_gate)

@@ -5,8 +5,8 @@ using Swim.Core.Storage;
 namespace Swim.Node.Disk;
 
 /// <summary>
-/// Carries out the core's jobs on history files, with a thread for each lane that begins with its first job. The core bounds how many
-/// wait.
+/// Runs the core's jobs on history files, which archive finished workflows, so that the state loop never waits for that I/O. Jobs in the
+/// same lane run in order on one thread, which starts with the lane's first job. The core limits the number of queued jobs.
 /// </summary>
 internal sealed class HistoryThreads(IDisk disk, long cacheBytes, Action<HistoryDone> onDone, Action<Exception> onFatal) : IDisposable
 {
@@ -24,7 +24,9 @@ internal sealed class HistoryThreads(IDisk disk, long cacheBytes, Action<History
         }
     }
 
-    /// <summary>Waits for the jobs that run, so that nothing is written in a directory that was given up. The others are dropped.</summary>
+    /// <summary>
+    /// Waits for the running jobs, so that nothing is written after the node has released its directory. Queued jobs are dropped.
+    /// </summary>
     public void Dispose()
     {
         lock (_gate)
@@ -63,7 +65,7 @@ internal sealed class HistoryThreads(IDisk disk, long cacheBytes, Action<History
         }
     }
 
-    // A method of its own, so that nothing refers to a job and its packs while the thread waits.
+    // This is a separate method so that no local variable keeps a finished job and its archive entries alive while the thread waits.
     private bool TryRunNext(BlockingCollection<HistoryJob> jobs, HistoryDisk files)
     {
         if (!jobs.TryTake(out var job, Timeout.Infinite) || _isStopping) return false;

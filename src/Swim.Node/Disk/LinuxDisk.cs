@@ -21,14 +21,18 @@ public sealed class LinuxDisk : IDisk, IDisposable
     /// </summary>
     public Action<TimeSpan>? OnSynced { get; set; }
 
-    /// <summary>True makes the sync of a file fail if that was deleted or moved, which the system itself does not mind.</summary>
+    /// <summary>
+    /// If true, syncing a file fails when the file has been deleted or moved. The operating system itself doesn't treat that as an error.
+    /// </summary>
     internal bool ChecksFiles { get; set; }
 
-    /// <summary>True once a sync has failed for that reason.</summary>
+    /// <summary>True once a sync has failed because its file was deleted or moved.</summary>
     internal bool HasLostFile => _hasLostFile;
 
+    /// <summary>The file operations in progress, which the watchdog monitors.</summary>
     internal PendingIo Pending { get; } = new();
 
+    /// <summary>The check that stops all writes if another process has opened the directory.</summary>
     internal DirectoryFence Fence { get; set; }
 
     private LinuxDisk(string path, IDisposable @lock) => (_path, _lock, Fence) = (path, @lock, new DirectoryFence(path));
@@ -99,7 +103,8 @@ public sealed class LinuxDisk : IDisk, IDisposable
         var file = (LinuxFile)Open(name);
         try
         {
-            // Written, not only reserved: a first write into reserved space changes the file's map, and syncing that is slow.
+            // The space is written instead of only reserved. The first write into reserved space changes the file's block map, and syncing
+            // that change is slow.
             file.WriteZeros(length);
             return file;
         }
@@ -144,7 +149,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
     /// <summary>Releases the lock on the directory.</summary>
     public void Dispose() => _lock.Dispose();
 
-    /// <summary>Runs a file operation under the watchdog's eye, and translates its errors.</summary>
+    /// <summary>Runs a file operation, tracks it for the watchdog, and converts its exceptions.</summary>
     internal T Run<T>(string what, Func<T> operation)
     {
         using var io = Pending.Begin();
@@ -157,14 +162,17 @@ public sealed class LinuxDisk : IDisk, IDisposable
         DiskErrors.Translated(what, operation);
     }
 
-    /// <summary>Where the file of that name is.</summary>
+    /// <summary>Returns the full path of a file in the directory.</summary>
     internal string PathOf(string name)
     {
         Invariant.Holds(name.Length > 0 && name == Path.GetFileName(name) && name is not ("." or ".."), "a file name holds no path");
         return Path.Combine(_path, name);
     }
 
-    /// <summary>True where the path leads to a lock file that nobody holds, as in a copy that has taken this directory's place.</summary>
+    /// <summary>
+    /// Returns true if the lock file can be locked, although this instance should hold the lock. That happens if a copy has replaced the
+    /// directory, or if locks don't work.
+    /// </summary>
     internal bool IsLockFree()
     {
         try
@@ -178,7 +186,10 @@ public sealed class LinuxDisk : IDisk, IDisposable
         }
     }
 
-    /// <summary>Call it after the sync, so that nothing is acknowledged that was written after the file had gone.</summary>
+    /// <summary>
+    /// Throws if the file has been deleted or moved, or if another process has taken over the directory. Call this after a sync, so that
+    /// nothing is acknowledged that was written after the file was lost.
+    /// </summary>
     internal void CheckIsThere(SafeFileHandle file, string name)
     {
         Fence.ThrowIfTakenOver();
@@ -187,7 +198,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
         throw new DiskSyncException($"{PathOf(name)} was deleted or moved while it was open.");
     }
 
-    // A directory is durable once the one above it is synced.
+    // A new directory is durable only after its parent directory has been synced.
     private static void CreateDurably(string path)
     {
         if (Directory.Exists(path)) return;

@@ -5,7 +5,10 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 
-/// <summary>An open file of a <see cref="LinuxDisk"/>.</summary>
+/// <summary>
+/// An open file in a node's data directory. It reports each operation to the <see cref="LinuxDisk"/> for stall detection, and checks before
+/// each write that no other process has taken over the directory. Despite its name, it also supports Windows and macOS.
+/// </summary>
 internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle handle) : IDiskFile
 {
     private static readonly byte[] _zeros = new byte[64 << 10];
@@ -52,7 +55,7 @@ internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle hand
         }
     }
 
-    /// <summary>Fills the start of the file with zeros, so that its space is taken.</summary>
+    /// <summary>Fills the start of the file with zeros, so that its disk space is allocated.</summary>
     public void WriteZeros(long length)
     {
         for (long at = 0; at < length; at += _zeros.Length) Write(at, _zeros.AsSpan(0, (int)Math.Min(_zeros.Length, length - at)));

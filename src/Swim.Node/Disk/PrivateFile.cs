@@ -3,24 +3,26 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 
-/// <summary>Files that only their owner can read, from their first moment.</summary>
+/// <summary>
+/// Writes files that contain secrets, such as keys and tokens. Only the owner can read such a file, from the moment that it is created.
+/// </summary>
 internal static class PrivateFile
 {
-    /// <summary>For writing, without a buffer.</summary>
+    /// <summary>Opens a file for unbuffered writing.</summary>
     public static FileStream Open(string path, FileMode mode) => HostPlatform.Current.OpenPrivate(path, mode);
 
-    /// <summary>Makes the data of such a file durable.</summary>
-    /// <exception cref="Swim.Core.Storage.DiskException">The medium has failed, or is full.</exception>
+    /// <summary>Flushes the file's data to disk.</summary>
+    /// <exception cref="Swim.Core.Storage.DiskException">The disk has failed, or is full.</exception>
     public static void Sync(FileStream file) => HostPlatform.Current.SyncData(file.SafeFileHandle, file.Name);
 
-    /// <summary>Puts a closed file in the place of another, durably.</summary>
+    /// <summary>Renames a closed file, replacing any file at the destination, and makes the change durable.</summary>
     public static void Rename(string from, string to)
     {
         HostPlatform.Current.Rename(from, to);
         HostPlatform.Current.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);
     }
 
-    /// <summary>A reader finds the old text or the new one, also after a crash.</summary>
+    /// <summary>Replaces a file's content atomically. A reader finds either the old text or the new text, even after a crash.</summary>
     public static void Replace(string path, string text)
     {
         var temporary = path + ".new";

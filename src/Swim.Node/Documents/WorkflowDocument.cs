@@ -7,6 +7,7 @@ namespace Swim.Node.Documents;
 /// <summary>Provides methods that parse YAML and JSON workflow documents.</summary>
 public static class WorkflowDocument
 {
+    // The minimum size that each use of an included document counts for.
     private const int UseBytes = 1_024;
 
     private static readonly DocumentError TooMuch = new(
@@ -41,13 +42,13 @@ public static class WorkflowDocument
     public static string FormatOf(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase) ? "json" : "yaml";
 
     /// <summary>
-    /// True for a text that begins with a brace, unless its first name is written as only YAML allows. To try YAML after any fault of
-    /// JSON would turn a missing value into null, and a misspelled <c>true</c> into a text.
+    /// Returns true if a string starts with a brace, unless its first property name is written in a way that only YAML allows. Falling back
+    /// to YAML after a JSON error isn't an option: it would turn a missing value into null, and a misspelled <c>true</c> into a string.
     /// </summary>
     internal static bool LooksLikeJson(string text) => text.AsSpan().TrimStart("\uFEFF \t\r\n") is ['{', .. var rest]
         && !(rest.TrimStart() is [var first, ..] && (char.IsLetter(first) || first is '\'' or '#' or '$' or '_'));
 
-    /// <summary>Tells whether a document is read as JSON.</summary>
+    /// <summary>Returns true if a document in this format is parsed as JSON.</summary>
     internal static bool IsJson(string document, string format) =>
         format is "json" or "json4" or "json-level5" || (format.Length == 0 && LooksLikeJson(document));
 
@@ -59,7 +60,8 @@ public static class WorkflowDocument
         _ => [],
     });
 
-    // Each use counts, or a few small documents that name each other many times would make a huge one.
+    // Every use of an included document counts toward the size limit. Otherwise, a few small documents that include each other many times
+    // could expand to a huge one.
     private static Func<string, DocumentReading?> Among(IReadOnlyDictionary<string, string> included)
     {
         var (trees, left) = (new Dictionary<string, DocumentReading?>(), (long)WorkflowLimits.DefinitionBytesMax);
@@ -70,7 +72,7 @@ public static class WorkflowDocument
 
     private static DocumentReading? ReadTree(string document, string format) => format switch
     {
-        // A submission names one of these formats to be refused by nodes below that language level.
+        // A client sends one of these format names so that nodes below that language level reject the submission.
         "json4" or "yaml4" or "json-level5" or "yaml-level5" => ReadTree(document, format[.."json".Length]),
         "json" => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(document)),
         "yaml" => YamlDocumentReader.ReadText(document),

@@ -30,7 +30,7 @@ public static class YamlDocumentReader
         if (utf8.Length > DocumentLimits.YamlBytesMax) return TooLarge(utf8.Length);
         if (!Utf8.IsValid(utf8)) return RefuseAt(utf8, TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8.");
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
-        // The library takes it for the end of the text.
+        // YamlDotNet treats a null character as the end of the text.
         if (utf8.IndexOf((byte)0) is >= 0 and var zero) return RefuseAt(utf8, zero, "This is the character U+0000, which YAML does not allow: remove it, or save the document as UTF-8.");
         var text = Encoding.UTF8.GetString(utf8);
         using var reader = new StringReader(text);
@@ -42,7 +42,7 @@ public static class YamlDocumentReader
         }
         catch (YamlException fault)
         {
-            // The parser reports bad syntax only by throwing; this is the one place where it is answered.
+            // The parser reports invalid syntax only by throwing. This is the only place that handles its exceptions.
             return new DocumentReading(walk.SyntaxError(fault, text));
         }
     }

@@ -5,9 +5,9 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Node.Documents;
 
 /// <summary>
-/// What a plain (unquoted) scalar means: the core schema of YAML 1.2.2, section 10.3.2. So <c>yes</c>, <c>NO</c>, <c>1_000</c>,
-/// <c>12:30</c> and dates are strings. Numbers that JSON does not have are refused: <c>01234</c>, <c>+49</c> and <c>0x10</c> are
-/// postcodes, telephone numbers and keys more often than the numbers that YAML makes of them.
+/// Determines the type of a plain (unquoted) YAML scalar by the core schema of YAML 1.2.2, section 10.3.2. So <c>yes</c>, <c>NO</c>,
+/// <c>1_000</c>, <c>12:30</c> and dates are strings. Number formats that JSON doesn't have are rejected, because <c>01234</c>, <c>+49</c>
+/// and <c>0x10</c> are more often postal codes, phone numbers and keys than numbers.
 /// </summary>
 internal static partial class YamlScalar
 {
@@ -15,7 +15,7 @@ internal static partial class YamlScalar
     private static readonly string[] Trues = ["true", "True", "TRUE"];
     private static readonly string[] Falses = ["false", "False", "FALSE"];
 
-    /// <summary>The value; null for a number that JSON cannot hold, with the reason.</summary>
+    /// <summary>Returns the scalar's value. For a number that JSON can't represent, returns null and provides the reason.</summary>
     public static DocumentNode? Resolve(string text, int line, int column, out string fault)
     {
         fault = "";
@@ -34,10 +34,10 @@ internal static partial class YamlScalar
             : Fail($"this number has more than {JsonNumber.DigitsMax} digits or lies outside 1e-{JsonNumber.MagnitudeMax}..1e{JsonNumber.MagnitudeMax}", out fault);
     }
 
-    // Most scalars are words.
+    // Most scalars are words, and this check avoids the regular expressions for them.
     private static bool MayBeNumber(string text) => char.IsAsciiDigit(text[0]) || text[0] is '+' or '-' or '.';
 
-    // JSON has digits on both sides of the point.
+    // JSON requires digits on both sides of the decimal point, whereas YAML allows `.5` and `5.`.
     private static string ToJson(Match match)
     {
         var fraction = match.Groups["fraction"].Value;

@@ -6,8 +6,8 @@ using YamlDotNet.Core;
 namespace Swim.Node.Documents;
 
 /// <summary>
-/// Says in plain words why the library does not take a text. Its own messages only tell which rule was broken, and its places are often a line
-/// late: the text around them shows what somebody did.
+/// Converts YamlDotNet's syntax errors to messages that tell the author what to fix. The library's messages only name the rule that was
+/// broken, and its positions are often one line too late. So this class examines the text around the error to find the actual mistake.
 /// </summary>
 internal sealed partial class YamlSyntax(string text)
 {
@@ -15,7 +15,9 @@ internal sealed partial class YamlSyntax(string text)
 
     private readonly string[] _lines = LineBreak().Split(text);
 
-    /// <summary>Place and message for a fault of the library, which had read as far as <paramref name="reached"/>.</summary>
+    /// <summary>
+    /// Returns the position and the message for a parser exception. The parser had read as far as <paramref name="reached"/>.
+    /// </summary>
     public (int Line, int Column, string Message) Explain(YamlException fault, Mark reached)
     {
         var (line, column) = ((int)fault.Start.Line, (int)fault.Start.Column);
@@ -30,10 +32,11 @@ internal sealed partial class YamlSyntax(string text)
         return (((int)reached.Line, tab + 1), "the indentation contains a tab. Use spaces");
     }
 
-    // Behind a colon or a dash, or in the indentation: elsewhere it is part of a text.
+    // Looks for a no-break space or a similar character after a colon or a dash, or in the indentation. Anywhere else, the character is
+    // part of a string.
     private ((int Line, int Column) At, string Reason)? OddSpace(int line)
     {
-        // The library notices it only at the next line that has content.
+        // The library notices the character only at the next line that has content, so the previous such line is checked too.
         var before = line - 1;
         while (before > 1 && LineAt(before).TrimStart(' ', '\t') is "" or ['#', ..]) before--;
         foreach (var at in new[] { before, line })
@@ -110,7 +113,7 @@ internal sealed partial class YamlSyntax(string text)
     [GeneratedRegex("^([ \t]*(-[ \t])*[\\w.-]+:|[ \t]*-?)(?<space>[\u00A0\u2000-\u200D\u202F\u205F\u2060\u3000\uFEFF])", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Indicated();
 
-    // Bounded, so that a line of many brackets takes no longer than any other.
+    // The repetitions are bounded, so that a line with many brackets takes no longer to match than any other.
     [GeneratedRegex(@"(?<![""'$\w])\$(OUTPUT\[[^\]\s]{0,128}\]?|INPUT(?=[.\[]))([.][\w-]+|\[[^\]\s]{0,128}\])*", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Unquoted();
 }

@@ -5,19 +5,28 @@ using YamlDotNet.Core.Events;
 
 namespace Swim.Node.Documents;
 
-/// <summary>One pass over a parser's events.</summary>
+/// <summary>
+/// Builds a document tree from YamlDotNet's parsing events in a single pass. It enforces the limits on size and depth, and rejects the YAML
+/// features that JSON doesn't have. <c>YamlDocumentReader</c> creates an instance for each document.
+/// </summary>
 internal sealed class YamlWalk(IScanner scanner)
 {
     private readonly Parser _parser = new(scanner);
+
+    // The segments of the path to the current value, for error messages.
     private readonly List<string> _path = [];
     private int _nodes;
 
-    /// <summary>Why <see cref="ReadDocument"/> answered null.</summary>
+    /// <summary>The reason why <see cref="ReadDocument"/> returned null.</summary>
     public DocumentError? Error { get; private set; }
 
-    /// <summary>The only document of the stream; null with <see cref="Error"/>, or a <see cref="YamlException"/> on bad syntax.</summary>
+    /// <summary>
+    /// Reads the only document of the stream. If the document is invalid, returns null and sets <see cref="Error"/>. Invalid syntax throws
+    /// a <see cref="YamlException"/>.
+    /// </summary>
     public DocumentNode? ReadDocument()
     {
+        // Skip the start of the stream.
         Advance();
         Advance();
         if (_parser.Current is not DocumentStart) return Fail(1, 1, "The document is empty: write a workflow.");
@@ -26,7 +35,7 @@ internal sealed class YamlWalk(IScanner scanner)
         Advance();
         while (Advance() && _parser.Current is DocumentStart second)
         {
-            // A marker at the end, with nothing behind it, begins no document.
+            // A trailing `---` with nothing after it doesn't count as a second document.
             Advance();
             if (_parser.Current is not Scalar { Style: ScalarStyle.Plain, Value: "" }) return Fail(second, "A second document starts here: send one at a time.");
             Advance();
@@ -41,7 +50,7 @@ internal sealed class YamlWalk(IScanner scanner)
         return At(line, column, DocumentErrorCode.InvalidArgument, message);
     }
 
-    // On some malformed texts the library throws what it throws on its own mistakes (InvalidOperationException, ArgumentException).
+    // For some malformed input, the library throws `InvalidOperationException` or `ArgumentException` instead of a `YamlException`.
     private bool Advance()
     {
         try

@@ -9,11 +9,14 @@ using Microsoft.Extensions.Options;
 namespace Swim.Node.Embedding;
 
 /// <summary>
-/// Stops the start of an application that serves the API without having decided who may use it. Also marks those endpoints.
+/// Fails the startup of an application that calls <c>MapSwim</c> without either requiring authorization or explicitly allowing anonymous
+/// access. The instance is also added to the metadata of Swim's endpoints, so that it can recognize them.
 /// </summary>
 internal sealed class AccessCheck : IStartupFilter
 {
-    /// <summary>True once the API is mapped. Until then the check is left out, since it builds all endpoints of the application.</summary>
+    /// <summary>
+    /// True once <c>MapSwim</c> has been called. The check is skipped otherwise, because it builds all endpoints of the application.
+    /// </summary>
     public bool IsNeeded { get; set; }
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>

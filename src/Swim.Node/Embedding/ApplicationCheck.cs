@@ -7,10 +7,10 @@ using Swim.Node.Grpc;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Finds what is wrong with the handlers and the schedules of an application, before its node becomes a member.</summary>
+/// <summary>Validates an application's handlers and declared schedules at startup, before its node joins the cluster.</summary>
 internal static class ApplicationCheck
 {
-    /// <exception cref="InvalidOperationException">The message names all faults.</exception>
+    /// <exception cref="InvalidOperationException">A handler or schedule is invalid. The message lists all errors.</exception>
     public static async Task RunAsync(HandlerTable handlers, DeclaredSchedules schedules, Func<NodeOptions> options, TimeProvider time)
     {
         await handlers.CheckAsync().ConfigureAwait(false);

@@ -10,8 +10,9 @@ using Swim.Node.Observability;
 namespace Swim.Node.Embedding;
 
 /// <summary>
-/// A temporary node that answers an application's startup calls while the build generates its OpenAPI document. It starts on the first
-/// call, runs no tasks, and ignores the application's settings, so that it can't touch real data or join a real cluster.
+/// A temporary node that serves an application's startup calls while the build runs the application to generate its OpenAPI document. It
+/// starts on the first call, runs no tasks, and ignores the application's settings, so that it can't touch real data or join a real
+/// cluster.
 /// </summary>
 internal sealed class BuildNode(HandlerTable handlers, ILoggerFactory loggers, CancellationToken applicationStarted)
 {

@@ -11,12 +11,13 @@ using Swim.Node.Web.Actions;
 namespace Swim.Node.Embedding;
 
 /// <summary>
-/// The application's policy for changes. It is evaluated here and not by the endpoints' metadata, where <c>AllowAnonymous</c> would
-/// switch it off.
+/// Enforces the authorization policy that users of <c>MapSwim</c> must satisfy to change anything. The policy is evaluated here instead of
+/// through endpoint metadata, because <c>AllowAnonymous</c> would turn off a policy in the metadata.
 /// </summary>
 internal sealed class ChangePolicy(string name)
 {
-    // Enough for a bulk action. A user who may only read must not make the node parse a large document.
+    // The largest form that is read to describe a rejected action. It is enough for a bulk action. A user with read-only access must not be
+    // able to make the node parse a large document.
     private const int DescribedBytesMax = 128 << 10;
 
     /// <exception cref="InvalidOperationException">The application has no policy of that name.</exception>
@@ -28,12 +29,12 @@ internal sealed class ChangePolicy(string name)
         var (evaluator, user) = (services.GetRequiredService<IPolicyEvaluator>(), http.User);
         var login = await evaluator.AuthenticateAsync(policy, http).ConfigureAwait(false);
         var verdict = await evaluator.AuthorizeAsync(policy, login, http, http).ConfigureAwait(false);
-        // A policy with schemes of its own replaces the user, even where none of them knows the visitor.
+        // A policy with its own authentication schemes replaces the user, even if none of those schemes recognizes the visitor.
         if (!verdict.Succeeded) http.User = user;
         return verdict.Succeeded;
     }
 
-    /// <summary>Gives a handler that refuses whoever does not pass.</summary>
+    /// <summary>Wraps a request handler so that it rejects users who don't satisfy the policy.</summary>
     public RequestDelegate Guard(RequestDelegate handle) => async http =>
     {
         if (!await AllowsAsync(http).ConfigureAwait(false))

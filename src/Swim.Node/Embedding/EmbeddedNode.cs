@@ -21,17 +21,25 @@ using Swim.Node.Startup;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>A node that starts before the other services of its application, and stops after them.</summary>
+/// <summary>
+/// The hosted service that runs a node inside an application. The node starts before the application's other services and stops after them,
+/// and a <c>NodeSupervisor</c> restarts it if it fails. This class also connects the application's client to the node, and provides the
+/// health check.
+/// </summary>
+/// <remarks>
+/// If another process still holds the data directory, as during an IIS recycle, the application starts anyway. The node then waits for the
+/// directory in the background, and calls wait for the node.
+/// </remarks>
 internal sealed class EmbeddedNode(
     IOptions<SwimNodeOptions> options, IOptions<SwimWorkerOptions> worker, IConfiguration configuration, HandlerTable handlers,
     DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application, IOptions<HostOptions> host,
     IHostEnvironment? environment = null, IMemberStore? members = null, ReservedPools? reserved = null)
     : IOwnNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
-    // It stands for a port that is not chosen yet. The application's client never connects to it.
+    // A placeholder for a port that hasn't been chosen yet. The application's client never connects to it.
     private const int UnknownPort = 1;
 
-    // Of the host's ShutdownTimeout, for the farewell and for closing the node.
+    // The part of the host's ShutdownTimeout that is reserved for notifying the other members and closing the node.
     private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -45,18 +53,22 @@ internal sealed class EmbeddedNode(
     private Task? _stopping;
     private Action? _membersChanged;
     private long _stoppingSince;
+
+    // The address under which the application's client knows this node. Calls to it are made in-process.
     private ServerAddress? _address;
+
+    // True if the client was configured without a real port or token, because the node has no ports or had not started yet.
     private bool _isClientAhead;
     private LocalInvoker? _invoker;
     private EarlySchedules? _earlySchedules;
 
-    /// <summary>The node, once it has started or restarted.</summary>
+    /// <summary>A task that completes with the node's components once the node has started or restarted.</summary>
     public Task<NodeParts> Parts => WaitForPartsAsync();
 
-    /// <summary>Null until the node has started; it may have stopped since.</summary>
+    /// <summary>The node, or null until it has started. It may have stopped since.</summary>
     public NodeHost? Started => _supervisor?.Node;
 
-    /// <summary>The stand-in for this node while the build runs the application; otherwise null.</summary>
+    /// <summary>The temporary node that replaces this node while the build runs the application. It is null at any other time.</summary>
     public BuildNode? Build =>
         _isBuild ? LazyInitializer.EnsureInitialized(ref field, () => new(handlers, loggers, application.ApplicationStarted)) : null;
 
@@ -73,7 +85,7 @@ internal sealed class EmbeddedNode(
 
     public SubmitLimits SubmitLimits => SubmitLimits.Default;
 
-    // The call does not start the node: a migration that runs beside the application would find its directory locked.
+    // A call doesn't start the node. Otherwise, a migration tool that runs beside the application would find the data directory locked.
     public string? WhyNoneAnswers => _starting is not null ? null
         : "This application has not started yet, and its node starts with it. Make the call later, for instance in a hosted service. "
         + "To save a schedule at the start, use AddSchedule or SetScheduleAsync.";
@@ -106,18 +118,21 @@ internal sealed class EmbeddedNode(
         _ => "The node has not started yet.",
     };
 
-    // Null lets a client connect to the port. If this node hasn't opened it, another application's node may have.
+    // The invoker for a call that can't be made in-process. Null lets the client connect to the port. If this node hasn't opened the port,
+    // another application's node may have.
     private NoNodeInvoker? ClosedPort => Options.NoPorts ? new NoNodeInvoker(PortlessNode.Unreachable) : null;
 
     private Func<string> OwnToken => field ??= () => Started!.Parts.Security!.OwnToken;
 
-    // A workflow that is planned where it was submitted saves the messages to its planner and back.
+    // Prefers keys for buckets that this node plans. A workflow that is planned where it was submitted saves a round trip to its planner.
     private RandomKeys Keys => field ??= new(
         bucket => Running?.Parts is not { State.MapWhileIdle: { } map } parts || map.HomeOwners(bucket)[0] == parts.Self);
 
     private NodeHost? Running => Started is { Completion.IsCompleted: false } node ? node : null;
 
-    /// <summary>Leads a client to this node, then to its seeds. Starts the node if only that tells its address or token.</summary>
+    /// <summary>
+    /// Configures a client to use this node first, and then its seeds. This starts the node if its port or token isn't known otherwise.
+    /// </summary>
     public void Configure(SwimClientOptions client)
     {
         if (_isBuild)
@@ -145,7 +160,8 @@ internal sealed class EmbeddedNode(
         else client.Token ??= "";
     }
 
-    // A client that was given another token is judged by that, at the port.
+    // Returns the in-process invoker for this node, or null to use the network. A client that has a different token must use the port, so
+    // that its token is checked.
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions client, CancellationToken closed)
     {
         if (Build is not null) return Build.InvokerFor(closed);
@@ -153,7 +169,7 @@ internal sealed class EmbeddedNode(
         var isOwn = _isClientAhead || Started?.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
         if (!isOwn) return ClosedPort;
         if (LocalInvokerFor(closed) is { } local) return local;
-        // The port may belong to the process that has the directory.
+        // Wait for the node instead of using the port, which may belong to the process that holds the directory.
         return _foundLocked.Task.IsCompleted || _supervisor is not null ? WaitingInvokerFor(closed) : ClosedPort;
     }
 
@@ -169,7 +185,8 @@ internal sealed class EmbeddedNode(
         ShutdownTimes.WarnOfConflicts(Options, host.Value, worker.Value, NodeLogging.BeforeStart(loggers));
         var node = await StartUnlessLockedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         if (node is null) _ = EndUnlessStartedAsync();
-        // The first calls should find a member. But the table may come from a migration that runs only after this.
+        // Wait for the node to join, so that the first calls succeed. The wait is limited, because the discovery table may be created by a
+        // migration that runs only after this method.
         else if (Options.Discovery is { } discovery)
             await Task.WhenAny(node.Parts.Membership.Joined, Task.Delay(discovery.Patience, cancellationToken)).ConfigureAwait(false);
         if (node is not null) await EarlySchedules.SaveAtStartupAsync(cancellationToken).ConfigureAwait(false);
@@ -177,14 +194,15 @@ internal sealed class EmbeddedNode(
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // OpenTelemetry may have begun to listen only after the node had started.
+    // OpenTelemetry may have started listening only after the node started.
     public Task StartedAsync(CancellationToken cancellationToken)
     {
         Running?.Metrics.BeginAtZero();
         return Task.CompletedTask;
     }
 
-    // It does not drain yet: requests that the application still serves may wait for their workflows.
+    // A node with a persistent disk doesn't drain yet, because requests that the application is still serving may be waiting for their
+    // workflows.
     public Task StoppingAsync(CancellationToken cancellationToken)
     {
         _stoppingSince = Stopwatch.GetTimestamp();
@@ -206,7 +224,7 @@ internal sealed class EmbeddedNode(
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        // A host may stop the old process only once the new one counts as healthy.
+        // The status is only degraded, because a platform may stop the old process only after the new one counts as healthy.
         if (IsWaiting) return Task.FromResult(HealthCheckResult.Degraded(WhyNotRunning));
         if (Running is not { } node) return Task.FromResult(HealthCheckResult.Unhealthy(SettingNames.InPlaceOfFlags(WhyNotRunning)));
         return Task.FromResult(NodeHealth.Of(node.Parts));
@@ -214,7 +232,7 @@ internal sealed class EmbeddedNode(
 
     public void OnMembersChanged(Action react) => _membersChanged += react;
 
-    // Not after an internal error or a failed disk: nothing more may be written then.
+    // A node that has failed isn't stopped here, because nothing more may be written after an internal error or a disk failure.
     public async ValueTask DisposeAsync()
     {
         _earlySchedules?.Abandon();
@@ -227,7 +245,7 @@ internal sealed class EmbeddedNode(
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    // The port or the token is not known yet, so this client calls only its own node, and needs neither.
+    // Configures a client before the port or the token is known. Such a client calls only the node in its own process, so it needs neither.
     private void ConfigureAhead(SwimClientOptions client, string listening)
     {
         var own = _address ?? new ServerAddress(listening, Options.GrpcPort == 0 ? UnknownPort : Options.GrpcPort);
@@ -239,7 +257,7 @@ internal sealed class EmbeddedNode(
         client.TokenProvider = null;
     }
 
-    // It gives null where the node waits for its directory, which goes on in the background.
+    // Returns null if the node has to wait for its directory. The wait continues in the background.
     private async Task<NodeHost?> StartUnlessLockedAsync()
     {
         var starting = StartOnceAsync();
@@ -323,7 +341,8 @@ internal sealed class EmbeddedNode(
         }
     }
 
-    // An application without its node would accept requests and run nothing. The node has logged why.
+    // Stops the application when the node can't be restarted. Without its node, the application would accept requests but run no jobs. The
+    // node has already logged the reason.
     private async Task SuperviseAsync(NodeSupervisor supervisor)
     {
         await supervisor.RunAsync(_givenUp.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -331,14 +350,16 @@ internal sealed class EmbeddedNode(
         application.StopApplication();
     }
 
-    // One long request holds the web server until the ShutdownTimeout, and would leave no time to hand the data over.
+    // Stops the node when the other services have stopped, or after the drain timeout. Otherwise, one long request could hold the web
+    // server until the ShutdownTimeout, and leave no time to hand over the data.
     private async Task StopInTimeAsync(CancellationToken cancel)
     {
         await _othersStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopNodeAsync(cancel).ConfigureAwait(false);
     }
 
-    // A handler that ignores its token may hold the application until it is killed, and that is to count as a stop too.
+    // Starts draining if handlers are still running after the drain timeout. A handler that ignores its token may hold the application
+    // until it is killed, and that should count as a graceful shutdown instead of a crash.
     private async Task BeginDrainInTimeAsync(CancellationToken cancel)
     {
         await _othersStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -363,7 +384,8 @@ internal sealed class EmbeddedNode(
         bool MustHandOver() => IsRestarting && Options.Ephemeral && !cancel.IsCancellationRequested;
     }
 
-    // The handlers have ended by now, and workers outside continue at other nodes. Built-in tools get what is left of the time.
+    // The application's handlers have finished by now, and external workers reconnect to other nodes. Built-in tools get the rest of the
+    // drain timeout.
     private async Task DrainAsync(NodeHost node, CancellationToken cancel)
     {
         // A node that has just restarted hands over its data only after it has rejoined.

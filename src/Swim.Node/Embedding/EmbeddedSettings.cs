@@ -9,7 +9,10 @@ using static Swim.Node.Configuration.SettingNames;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Makes a node's options from its application's code and configuration, by the table that <c>swim node</c> uses.</summary>
+/// <summary>
+/// Builds the options of a node in an application from the application's code and configuration. It uses the same table of settings as
+/// <c>swim node</c>.
+/// </summary>
 internal static class EmbeddedSettings
 {
     private static readonly TimeSpan OverlapTime = TimeSpan.FromMinutes(2);
@@ -18,7 +21,8 @@ internal static class EmbeddedSettings
     private static readonly string[] OverlapVariables = ["APP_POOL_ID", "ASPNETCORE_IIS_PHYSICAL_PATH", "WEBSITE_INSTANCE_ID"];
 
     /// <summary>
-    /// Throws <see cref="OptionsValidationException"/> with all that is wrong, including what <paramref name="validate"/> finds.
+    /// Returns the options, or throws an <see cref="OptionsValidationException"/> that lists all errors, including those that
+    /// <paramref name="validate"/> finds.
     /// </summary>
     public static NodeOptions Read(
         SwimNodeOptions code, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate,
@@ -42,7 +46,7 @@ internal static class EmbeddedSettings
             : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults.Select(InPlaceOfFlags));
     }
 
-    // The first that has a text counts.
+    // Returns the sources of a setting in order of precedence. The first source that has a value wins.
     private static IEnumerable<(string Source, string? Text)> Sources(
         NodeSetting setting, SwimNodeOptions code, IConfiguration configuration)
     {
@@ -84,7 +88,8 @@ internal static class EmbeddedSettings
     private static string? TextOf(TimeSpan? time) =>
         time is null ? null : string.Create(CultureInfo.InvariantCulture, $"{(long)time.Value.TotalMilliseconds}ms");
 
-    // So a second instance on one machine needs one port more, not three.
+    // The HTTP and UDP ports follow the gRPC port by default, so that a second instance on the same machine needs one setting instead of
+    // three.
     private static NodeOptions FollowGrpcPort(NodeSetting setting, NodeOptions options) => setting.Name switch
     {
         "http-port" => options with { HttpPort = options.GrpcPort == 0 ? 0 : options.GrpcPort + 1 },

@@ -8,7 +8,9 @@ using Swim.Node.Observability;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Counts the large requests and responses of the endpoints that <c>MapSwim</c> adds to an application.</summary>
+/// <summary>
+/// Applies the memory limits for large requests and responses to the endpoints that <c>MapSwim</c> adds to an application.
+/// </summary>
 internal sealed class HostedTransfers(IServiceProvider services)
 {
     private readonly LargeRequests _large = new(new MemoryShares(MemoryBudget.HeapLimit), MemoryBudget.HeapLimit)

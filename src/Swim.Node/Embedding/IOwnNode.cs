@@ -4,12 +4,14 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>The node that an application is: a real one, or the simulated ones of a test.</summary>
+/// <summary>
+/// Represents the node that runs inside an application. It is either a real node (<c>EmbeddedNode</c>), or the simulated cluster of a test.
+/// </summary>
 internal interface IOwnNode : ILocalNodes, IHealthCheck
 {
-    /// <summary>What serves the routes of <c>MapSwim</c>, once it has started.</summary>
+    /// <summary>A task that completes with the node that serves the routes of <c>MapSwim</c>, once that node has started.</summary>
     Task<IApiNode> Api { get; }
 
-    /// <summary>Leads a client to it.</summary>
+    /// <summary>Configures a client to use this node.</summary>
     void Configure(SwimClientOptions client);
 }

@@ -3,7 +3,10 @@ using Swim.Node.Grpc;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Connects the handlers to the node in their process: the messages of any worker, without a socket.</summary>
+/// <summary>
+/// Connects an application's handlers to the node in the same process. It exchanges the same messages as a remote worker, but without a
+/// socket.
+/// </summary>
 internal sealed class LocalLink(EmbeddedNode node, WorkerState worker) : INodeLink
 {
     public bool IsRemote => false;

@@ -2,7 +2,10 @@ using Grpc.Core;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Fails each call as if no node listened. During a build, the node's port may be that of the running application.</summary>
+/// <summary>
+/// A gRPC invoker that fails every call as unavailable, with the given reason. It is used when a client must not fall back to the network.
+/// During a build, for example, the node's port may belong to a running copy of the application.
+/// </summary>
 internal class NoNodeInvoker(string reason) : CallInvoker
 {
     public const string InBuild = "The build runs this application to write its OpenAPI document, and starts no node "

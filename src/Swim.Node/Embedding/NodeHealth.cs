@@ -4,7 +4,10 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Judges a running node. Trouble elsewhere is only Degraded, or a load balancer would drop the survivor too.</summary>
+/// <summary>
+/// Computes the health check result of a running node. A problem elsewhere in the cluster is reported only as degraded, because a load
+/// balancer would otherwise drop the surviving nodes too.
+/// </summary>
 internal static class NodeHealth
 {
     private const string Paused = "The cluster was restored and is paused: no task starts until 'swim cluster resume'.";

@@ -64,6 +64,8 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
             var ended = _current;
             await ended.Node.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _failedAt = Stopwatch.GetTimestamp();
+
+            // A node that became ready enough to plan workflows counts as a successful restart.
             if (ended.Node.PlansAmong > 0) _failedRestarts = 0;
             _recentFailures = Stopwatch.GetElapsedTime(ended.StartedAt) < StableTime ? _recentFailures + 1 : 1;
             for (var errors = 0; _current == ended && MayRestart(ended.Node, stopping);)
@@ -100,11 +102,11 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         await Task.Delay(_options.StallTimes.RestartDelay * (1 << doublings), stopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // Starting in an empty directory would hide the loss of all jobs.
+        // A restart in an empty directory would hide the loss of all jobs.
         failed.CheckDirectory();
         if (!MayRestart(failed, stopping)) return;
 
-        // It counts as failed until the node has been ready.
+        // The restart counts as failed until the new node has become ready.
         _log.Restarting(++_failedRestarts, FailedRestartsMax);
         try
         {
@@ -116,7 +118,8 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         }
     }
 
-    // Planners assume that in-process attempts end with their node, and start the next ones at once.
+    // Stops the handlers before the restart. Planners assume that in-process attempts end with their node, and immediately start the next
+    // attempts.
     private async Task StopHandlersAsync(NodeHost failed, CancellationToken stopping)
     {
         failed.Parts.State.Loop.IsSuspended = true;
@@ -138,6 +141,8 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         stopping.ThrowIfCancellationRequested();
         attach(node);
         node.Metrics.BeginAtZero();
+
+        // Close the old node's fence, so that a thread of the old node that is still hanging can't write to the directory.
         var (replaced, closed) = (Node.Disk, node.Disk.Fence.CreateClosed());
         _current = new Incarnation(node);
         replaced.Fence = closed;

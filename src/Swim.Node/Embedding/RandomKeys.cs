@@ -4,8 +4,11 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Generates idempotency keys for submissions that have none. A key decides the workflow's bucket. It is thread-safe.</summary>
-/// <param name="isPreferred">Tells whether this node wants new workflows in a bucket.</param>
+/// <summary>
+/// Generates idempotency keys for submissions that have none. A key's hash decides the workflow's bucket, and therefore which node plans
+/// it, so this class favors keys for preferred buckets. It is thread-safe.
+/// </summary>
+/// <param name="isPreferred">Returns true if this node prefers new workflows to be in a bucket.</param>
 internal sealed class RandomKeys(Predicate<int> isPreferred)
 {
     private const int DrawsMax = 16;
@@ -15,6 +18,8 @@ internal sealed class RandomKeys(Predicate<int> isPreferred)
     private const int Growth = 8;
 
     private readonly Lock _lock = new();
+
+    // Pregenerated keys for `_namespace`, sorted by bucket. The keys from index `_next` on are unused.
     private Guid[] _supply = [];
     private string _namespace = "";
     private int _next;
@@ -49,7 +54,7 @@ internal sealed class RandomKeys(Predicate<int> isPreferred)
     {
         var keys = new Guid[count];
         RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(keys.AsSpan()));
-        // A process rarely uses up its last supply, so always starting at the first bucket would crowd the low ones.
+        // A process rarely uses up its last supply, so always starting at the first bucket would overload the low buckets.
         var start = WorkflowId.PlaceOf(@namespace, keys[0].ToString("N"));
         Array.Sort(Array.ConvertAll(keys, key => unchecked(WorkflowId.PlaceOf(@namespace, key.ToString("N")) - start)), keys);
         (_supply, _namespace, _next) = (keys, @namespace, 0);

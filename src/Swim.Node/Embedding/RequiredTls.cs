@@ -3,10 +3,16 @@ using Swim.Node.Configuration;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Makes sure that a node with <see cref="ReservedPools"/> authenticates its callers.</summary>
+/// <summary>
+/// Makes sure that a node with <see cref="ReservedPools"/> authenticates its callers. The arguments of a job in such a pool choose the
+/// method that runs, so only the application itself may submit one.
+/// </summary>
 internal static class RequiredTls
 {
-    /// <summary>Turns TLS on for a single instance. In a cluster, that would cut the node off, so it adds a fault instead.</summary>
+    /// <summary>
+    /// Turns TLS on for a single instance. In a cluster, that would disconnect the node from its peers, so this method adds an error
+    /// instead.
+    /// </summary>
     public static NodeOptions Apply(NodeOptions options, ReservedPools pools, List<string> faults)
     {
         options = options with { ReservedPools = pools };
@@ -15,7 +21,7 @@ internal static class RequiredTls
         if (options.Tls is null && !hasGivenKeys && !isInCluster)
             return options with { Tls = TlsMode.On, Audit = options.Audit ?? NodeOptions.NoAudit };
 
-        // Instances that find each other in a table would each make a key of their own.
+        // Without configured keys, instances that find each other through discovery would each generate a different key.
         if (TlsOptions.ModeOf(options) != TlsMode.On || (options.Discovery is not null && !hasGivenKeys))
         {
             faults.Add(

@@ -13,7 +13,7 @@ internal static class ShutdownTimes
     public static TimeSpan Limit(HostOptions host, SwimWorkerOptions worker)
     {
         var own = host.ShutdownTimeout == Timeout.InfiniteTimeSpan ? PodOptions.TimeMax : host.ShutdownTimeout;
-        // Whoever raised the host's timeout has probably raised the platform's too.
+        // An operator who raised the host's timeout has probably raised the platform's timeout too.
         if (worker.IsStopTimeoutAssumed && own > new HostOptions().ShutdownTimeout) return own;
         return worker.PlatformStopTimeout is { } platform && platform < own ? platform : own;
     }

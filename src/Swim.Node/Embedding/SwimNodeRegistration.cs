@@ -56,7 +56,7 @@ public static class SwimNodeRegistration
         services.AddSingleton<AccessCheck>().AddSingleton<IStartupFilter>(static all => all.GetRequiredService<AccessCheck>());
         SwimHealthCheck.Add<IOwnNode>(services, SwimWorkerRegistration.Name);
         services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IOwnNode>(static (client, node) => node.Configure(client));
-        // Also without a schedule in the code: the last one may just have been taken out.
+        // This is needed even if the code declares no schedules, because the last declaration may just have been removed.
         ScheduleKeeper.AddTo(services);
         return new SwimBuilder(services);
     }
@@ -112,12 +112,12 @@ public static class SwimNodeRegistration
         var transfers = new HostedTransfers(endpoints.ServiceProvider);
         foreach (var route in routes) MapRoute(route, isChange: route.Rule.Role > Role.Read);
         var site = new WebSite(async context => await VisitorOfAsync(context, node, changes).ConfigureAwait(false));
-        // After a route that the application has for the same path.
+        // The order gives precedence to an application's own route for the same path.
         foreach (var route in site.Routes) MapRoute(route, isChange: route.Methods.Contains(HttpMethods.Post)).WithOrder(1);
         group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(
                 context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));
-        // A test cluster that stands in for the servers of a worker has no such check.
+        // The check isn't registered when a test cluster replaces the servers of a worker application.
         var check = endpoints.ServiceProvider.GetService<AccessCheck>() ?? new AccessCheck();
         check.IsNeeded = true;
         return group.WithMetadata(check);
@@ -135,14 +135,15 @@ public static class SwimNodeRegistration
         return Visitor.Of(context, await node.Api.ConfigureAwait(false), isInApplication: true) with { OnlyReads = onlyReads };
     }
 
-    // With TLS, the application's user is kept with the workflow and named in the audit trail.
+    // With TLS, the application's user is stored with the workflow and named in the audit trail.
     private static RequestDelegate Audited(IOwnNode node, MethodRule rule, RequestDelegate handle) => async context =>
     {
         var gate = (await node.Api.WaitAsync(context.RequestAborted).ConfigureAwait(false)).Gate;
         await (gate?.InvokeHostedAsync(context, rule, handle) ?? handle(context)).ConfigureAwait(false);
     };
 
-    // A watch would keep the application from stopping; its client continues at another instance.
+    // Converts errors to HTTP responses, and aborts GET requests when the application stops. An open watch would otherwise delay the
+    // shutdown. Its client reconnects to another instance.
     private static RequestDelegate Hosted(RequestDelegate handle) => async context =>
     {
         var stopping = context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;

@@ -3,8 +3,9 @@ using Grpc.Core;
 namespace Swim.Node.Embedding;
 
 /// <summary>
-/// Holds a call until the node has <paramref name="started"/>, and then gives it to the <paramref name="next"/> invoker, if there is one.
-/// A stream fails at once, and its follower asks again.
+/// A gRPC invoker for a node that is starting or restarting. It delays a unary call until <paramref name="started"/> completes, and then
+/// passes the call to the invoker that <paramref name="next"/> returns, if there is one. A streaming call fails immediately, and its caller
+/// retries.
 /// </summary>
 internal sealed class WaitingInvoker(Task started, Func<CallInvoker?> next, string reason, CancellationToken closed) : NoNodeInvoker(reason)
 {

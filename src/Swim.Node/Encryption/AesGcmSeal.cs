@@ -7,13 +7,17 @@ using Swim.Core.Primitives;
 namespace Swim.Node.Sealing;
 
 /// <summary>
-/// Seals packets with AES-256-GCM: header, stream and counter in plain, the rest encrypted, a tag of 16 bytes. What is in plain and the cluster's name
-/// are authenticated with it, so that a packet of another cluster with the same keys opens nowhere. The membership loop seals and opens; the
-/// ring may be set from elsewhere.
+/// Encrypts and authenticates the UDP packets of the membership protocol with AES-256-GCM, and rejects replayed packets. Only the
+/// membership loop encrypts and decrypts, but any thread can set the keys.
 /// </summary>
+/// <remarks>
+/// A packet consists of the header, the sender's <c>PacketStreamId</c> and a counter in plaintext, followed by the encrypted body and a
+/// 16-byte tag. The plaintext part and the cluster's name are authenticated too, so a packet from another cluster with the same keys is
+/// rejected. See docs/internals/protocol.md.
+/// </remarks>
 internal sealed class AesGcmSeal : IPacketSeal, IDisposable
 {
-    /// <summary>Bytes of the tag.</summary>
+    /// <summary>The size of the authentication tag.</summary>
     public const int TagBytes = 16;
 
     private const int CounterBytes = 8;
@@ -23,7 +27,7 @@ internal sealed class AesGcmSeal : IPacketSeal, IDisposable
     private readonly NodeId _self;
     private readonly Func<ulong> _drawSalt;
     private readonly SenderStreams _senders = new();
-    // What is in plain, followed by the cluster's name.
+    // A reusable buffer for the associated data: a packet's plaintext part, followed by the cluster's name.
     private readonly byte[] _associated;
     private readonly byte[] _opened = new byte[PacketHeader.PacketBytesMax];
     private volatile KeyRing _ring;
@@ -32,7 +36,9 @@ internal sealed class AesGcmSeal : IPacketSeal, IDisposable
     private ulong _counter;
     private (EncryptionKey Key, AesGcm Cipher) _sealing;
 
-    /// <summary>A seal. <paramref name="drawSalt"/> is for tests that replay: by default a salt is random, and must be.</summary>
+    /// <summary>
+    /// Creates the cipher. The salt callback is only for tests that must be reproducible. In production, the salt must be random.
+    /// </summary>
     public AesGcmSeal(KeyRing ring, string cluster, NodeId self, ulong epoch, Func<ulong>? drawSalt = null)
     {
         (_self, _drawSalt) = (self, drawSalt ?? DrawSalt);
@@ -44,14 +50,16 @@ internal sealed class AesGcmSeal : IPacketSeal, IDisposable
     /// <inheritdoc/>
     public int OverheadBytes => SealStream.Length + CounterBytes + TagBytes;
 
-    /// <summary>The keys in use; a packet under way is sealed or opened with those before or those after.</summary>
+    /// <summary>The keys in use. A packet that is being processed during a change uses either the old keys or the new keys.</summary>
     public KeyRing Ring
     {
         get => _ring;
         set => _ring = value;
     }
 
-    /// <summary>The node has another epoch, which is persisted: its counter begins anew, in another stream.</summary>
+    /// <summary>
+    /// Starts a new packet stream for a new epoch, with a new salt and a counter that starts over. The epoch must already be persisted.
+    /// </summary>
     public void BeginEpoch(ulong epoch)
     {
         _own = new SealStream(_self, epoch, _drawSalt());
@@ -86,7 +94,7 @@ internal sealed class AesGcmSeal : IPacketSeal, IDisposable
         if (ring.Find(packet[PacketHeader.KeyIdAt]) is not { } key) return RejectReason.UnknownKey;
         var name = SealStream.Read(packet[PacketHeader.Length..]);
         var counter = BinaryPrimitives.ReadUInt64BigEndian(packet[(PlainBytes - CounterBytes)..]);
-        // Asked before the tag is checked, as it costs less; believed only after.
+        // The replay check is cheaper than decryption, so it comes first. The counter is recorded only after the tag has been verified.
         if (!_senders.TryFind(name, out var stream) || stream?.Window.CanTake(counter) is false || counter == 0) return RejectReason.Replayed;
         if (!TryDecrypt(packet, name, stream, key, counter)) return RejectReason.Forged;
         body = _opened.AsMemory(0, packet.Length - PlainBytes - TagBytes);
@@ -131,6 +139,7 @@ internal sealed class AesGcmSeal : IPacketSeal, IDisposable
         }
     }
 
+    // Returns the current keys. If they have changed, first discards the ciphers that were derived from removed keys.
     private KeyRing Current()
     {
         var ring = _ring;

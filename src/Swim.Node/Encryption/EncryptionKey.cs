@@ -5,15 +5,15 @@ using System.Text;
 namespace Swim.Node.Sealing;
 
 /// <summary>
-/// One secret of the cluster: 32 bytes, from which the key of each sender's stream is derived (AES-256). Shown as its fingerprint, by
-/// which nobody can guess it; <see cref="ToString"/> never shows the secret.
+/// A cluster key: a 32-byte secret that all nodes share. The AES-256 key of each sender's packet stream is derived from it. A key is
+/// displayed only as its fingerprint, which reveals nothing about the secret, and <see cref="ToString"/> never shows the secret.
 /// </summary>
 internal sealed class EncryptionKey : IEquatable<EncryptionKey>
 {
-    /// <summary>Bytes of a secret.</summary>
+    /// <summary>The size of a secret.</summary>
     public const int SecretBytes = 32;
 
-    /// <summary>Digits of a fingerprint.</summary>
+    /// <summary>The number of hexadecimal digits in a fingerprint.</summary>
     public const int FingerprintDigits = 2 * FingerprintBytes;
 
     private const int FingerprintBytes = 8;
@@ -26,20 +26,23 @@ internal sealed class EncryptionKey : IEquatable<EncryptionKey>
         _secret = secret.ToArray();
         var print = HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, FingerprintBytes, FingerprintSalt);
         Fingerprint = Convert.ToHexStringLower(print);
-        // 0 stands for a packet without a key.
+        // The ID 0 is reserved for unencrypted packets.
         Id = Math.Max((byte)1, print[0]);
     }
 
-    /// <summary>16 hexadecimal digits that tell it from others, for people and logs.</summary>
+    /// <summary>The 16 hexadecimal digits that identify this key in commands and logs.</summary>
     public string Fingerprint { get; }
 
-    /// <summary>Names it in packets; 1 to 255, different for all keys of a ring.</summary>
+    /// <summary>The number that identifies this key in packets, from 1 to 255. It is unique within a key ring.</summary>
     public byte Id { get; }
 
-    /// <summary>The secret itself: for the file of keys, and to derive from.</summary>
+    /// <summary>The secret itself, for writing the keys file and for deriving other keys.</summary>
     public ReadOnlySpan<byte> Secret => _secret;
 
-    /// <summary>Reads 32 bytes in base64; null when <paramref name="text"/> is not that, and <paramref name="fault"/> says why without showing any of it.</summary>
+    /// <summary>
+    /// Parses 32 bytes in Base64. For any other input, returns null and provides an error that doesn't quote any of
+    /// <paramref name="text"/>.
+    /// </summary>
     public static EncryptionKey? TryParse(string text, [NotNullWhen(false)] out string? fault)
     {
         var bytes = new byte[text.Length];

@@ -2,7 +2,10 @@ using Swim.Core.Storage;
 
 namespace Swim.Node.Sealing;
 
-/// <summary>Changes a node's keys while it runs: in its seal, and in its file so that it starts again with them. Safe for several threads.</summary>
+/// <summary>
+/// Changes a node's cluster keys while the node runs. It updates the packet cipher, and saves the keys file so that the change survives a
+/// restart. This class is thread-safe.
+/// </summary>
 internal sealed class KeyKeeper(AesGcmSeal seal, string? file, Action<KeyRing, bool> onChanged)
 {
     private readonly Lock _gate = new();
@@ -10,22 +13,24 @@ internal sealed class KeyKeeper(AesGcmSeal seal, string? file, Action<KeyRing, b
     // Null if the keys come from configuration, which the node can't change.
     private readonly string? _path = file is null ? null : Path.GetFullPath(file);
 
-    /// <summary>A change of a ring, as those of <see cref="KeyRing"/>.</summary>
+    /// <summary>An operation on a key ring, such as the methods of <see cref="KeyRing"/> that add, select or remove a key.</summary>
     public delegate KeyChange RingChange(KeyRing ring, out KeyRing changed);
 
     /// <summary>The keys in use.</summary>
     public KeyRing Ring => seal.Ring;
 
-    /// <summary>False while the file could not be written: a restart would go back to what it says.</summary>
+    /// <summary>
+    /// False if the last attempt to write the keys file failed, in which case a restart would revert to the keys in the file.
+    /// </summary>
     public bool IsSaved { get; private set; } = true;
 
-    /// <summary>Changes them. A ring that cannot be saved is used all the same: the others use it too.</summary>
+    /// <summary>Applies a change. The new keys take effect even if they can't be saved, because the other nodes use them too.</summary>
     public KeyChange Change(RingChange change)
     {
         lock (_gate)
         {
             var outcome = change(seal.Ring, out var ring);
-            // What was so before is tried again: the disk may have space by now.
+            // If the keys are unchanged but the last save failed, save again. The disk may have free space by now.
             if (outcome != KeyChange.Done && (outcome != KeyChange.Nothing || IsSaved)) return outcome;
             IsSaved = TrySave(ring);
             seal.Ring = ring;

@@ -25,7 +25,7 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
     internal static KeyParcel Pack(EncryptionKey key, EncryptionKey under)
     {
         var bytes = new byte[NonceBytes + EncryptionKey.SecretBytes + AesGcmSeal.TagBytes];
-        // Drawn: a key packs a few others in its life.
+        // A random nonce is safe here, because a key encrypts only a few other keys in its lifetime.
         var nonce = bytes.AsSpan(0, NonceBytes);
         RandomNumberGenerator.Fill(nonce);
         using var cipher = CipherOf(under);
@@ -33,7 +33,7 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
         return new KeyParcel(bytes, key.Fingerprint, under.Fingerprint);
     }
 
-    /// <summary>The key in it; null when it was not packed under this one.</summary>
+    /// <summary>Decrypts a parcel. Returns null if it wasn't encrypted with the given key.</summary>
     internal static EncryptionKey? Unpack(ReadOnlySpan<byte> bytes, EncryptionKey under)
     {
         if (bytes.Length != NonceBytes + EncryptionKey.SecretBytes + AesGcmSeal.TagBytes) return null;

@@ -3,28 +3,28 @@ using System.Collections.Immutable;
 namespace Swim.Node.Sealing;
 
 /// <summary>
-/// The keys of a node: the first one, the primary, seals; all of them open. Never empty, at most 8 keys, each with an id of its own.
-/// Immutable: every change gives another ring.
+/// The immutable set of cluster keys that a node has. The first key, the primary, encrypts outgoing packets, and every key can decrypt,
+/// which lets a cluster rotate keys without downtime. A ring has 1 to 8 keys, each with a different ID.
 /// </summary>
 internal sealed class KeyRing
 {
-    /// <summary>The most keys of a ring.</summary>
+    /// <summary>The maximum number of keys in a ring.</summary>
     public const int KeysMax = 8;
 
     private readonly ImmutableArray<EncryptionKey> _keys;
 
     private KeyRing(ImmutableArray<EncryptionKey> keys) => _keys = keys;
 
-    /// <summary>The keys, the primary first.</summary>
+    /// <summary>The keys, with the primary key first.</summary>
     public IReadOnlyList<EncryptionKey> Keys => _keys;
 
-    /// <summary>The key that seals.</summary>
+    /// <summary>The key that encrypts.</summary>
     public EncryptionKey Primary => _keys[0];
 
-    /// <summary>A ring of one key.</summary>
+    /// <summary>Creates a ring with a single key.</summary>
     public static KeyRing Of(EncryptionKey primary) => new([primary]);
 
-    /// <summary>The key that packets call so; null when there is none.</summary>
+    /// <summary>Returns the key with the ID that a packet names, or null if there is none.</summary>
     public EncryptionKey? Find(byte id)
     {
         foreach (var key in _keys)
@@ -35,10 +35,10 @@ internal sealed class KeyRing
         return null;
     }
 
-    /// <summary>The key with this fingerprint; null when there is none.</summary>
+    /// <summary>Returns the key with this fingerprint, or null if there is none.</summary>
     public EncryptionKey? Find(string fingerprint) => _keys.FirstOrDefault(key => key.Fingerprint.Equals(fingerprint, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>The ring with one key more, as the last one.</summary>
+    /// <summary>Tries to create a ring with one more key, which is added at the end.</summary>
     public KeyChange With(EncryptionKey key, out KeyRing changed)
     {
         changed = this;
@@ -49,7 +49,7 @@ internal sealed class KeyRing
         return KeyChange.Done;
     }
 
-    /// <summary>The ring with this key as the primary.</summary>
+    /// <summary>Tries to create a ring in which this key is the primary.</summary>
     public KeyChange Using(string fingerprint, out KeyRing changed)
     {
         changed = this;
@@ -59,7 +59,7 @@ internal sealed class KeyRing
         return KeyChange.Done;
     }
 
-    /// <summary>The ring without this key; the primary stays.</summary>
+    /// <summary>Tries to create a ring without this key. The primary key can't be removed.</summary>
     public KeyChange Without(string fingerprint, out KeyRing changed)
     {
         changed = this;
@@ -70,24 +70,26 @@ internal sealed class KeyRing
     }
 }
 
-/// <summary>What became of a wish to change a ring; the ring is another one only after <see cref="Done"/>.</summary>
+/// <summary>The result of an attempt to change a key ring. The ring differs only after <see cref="Done"/>.</summary>
 internal enum KeyChange
 {
-    /// <summary>It was changed.</summary>
+    /// <summary>The ring was changed.</summary>
     Done,
 
-    /// <summary>It was so before.</summary>
+    /// <summary>The ring was already in the requested state.</summary>
     Nothing,
 
-    /// <summary>It holds as many keys as it may.</summary>
+    /// <summary>The ring already has the maximum number of keys.</summary>
     Full,
 
-    /// <summary>Another key of it has the same id in packets: one key in 255, so another one is to be made.</summary>
+    /// <summary>
+    /// Another key in the ring has the same packet ID. This happens for one key in 255, and the remedy is to generate another key.
+    /// </summary>
     IdTaken,
 
-    /// <summary>It holds no such key.</summary>
+    /// <summary>The ring has no such key.</summary>
     Unknown,
 
-    /// <summary>The key seals what the node sends: another one must first.</summary>
+    /// <summary>The key is the primary key. Another key must become the primary before this one can be removed.</summary>
     IsPrimary,
 }

@@ -4,15 +4,17 @@ using Swim.Node.Disk;
 namespace Swim.Node.Sealing;
 
 /// <summary>
-/// The file with a node's keys: a key in base64 on each line, the primary first; empty lines and those that begin with # count for nothing.
-/// Only its owner and group may read it, only its owner may write it.
+/// Reads and writes the file that holds a node's cluster keys. Each line has one key in Base64, with the primary key first. Empty lines and
+/// lines that start with # are ignored. Only the file's owner and group may read it, and only its owner may write it.
 /// </summary>
 internal static class KeysFile
 {
     private const int BytesMax = 64 * 1024;
     private const UnixFileMode Forbidden = UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
-    /// <summary>Reads it; null when it cannot be used, and each fault says what to do, naming lines but never what stands in them.</summary>
+    /// <summary>
+    /// Reads the file. If it can't be used, returns null and adds errors that say what to do. An error names a line, but never quotes it.
+    /// </summary>
     public static KeyRing? TryRead(string path, ICollection<string> faults)
     {
         try
@@ -31,7 +33,7 @@ internal static class KeysFile
         return null;
     }
 
-    /// <exception cref="IOException">With every fault.</exception>
+    /// <exception cref="IOException">The file can't be used. The message lists all errors.</exception>
     public static KeyRing Read(string path)
     {
         var faults = new List<string>();
@@ -54,7 +56,7 @@ internal static class KeysFile
         return TryParseList(setting, text, faults) ?? throw new IOException(string.Join(' ', faults));
     }
 
-    /// <summary>Takes back the group's right to write, which Kubernetes adds to each file of a volume under <c>fsGroup</c>.</summary>
+    /// <summary>Removes the group's write permission, which Kubernetes adds to every file of a volume when <c>fsGroup</c> is set.</summary>
     public static void RepairMode(string path)
     {
         if (OperatingSystem.IsWindows()) return;
@@ -65,14 +67,17 @@ internal static class KeysFile
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Reading the file reports what is wrong with it.
+            // Reading the file afterward reports the problem.
         }
     }
 
-    /// <summary>Writes it anew, at once or not at all. Throws <see cref="IOException"/>, <see cref="DiskException"/> or <see cref="UnauthorizedAccessException"/> when it cannot.</summary>
+    /// <summary>
+    /// Replaces the file atomically. Throws <see cref="IOException"/>, <see cref="DiskException"/> or
+    /// <see cref="UnauthorizedAccessException"/> on failure.
+    /// </summary>
     public static void Write(string path, KeyRing ring)
     {
-        // A link, as where a secret is mounted, stays one.
+        // If the path is a symbolic link, as for a mounted secret, replace its target and keep the link.
         var target = new FileInfo(path) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName : path;
         PrivateFile.Replace(target, string.Concat(ring.Keys.Select(static key => Convert.ToBase64String(key.Secret) + "\n")));
     }

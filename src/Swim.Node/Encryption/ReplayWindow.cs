@@ -1,29 +1,33 @@
 namespace Swim.Node.Sealing;
 
 /// <summary>
-/// Which of the counters of a stream were taken: each at most once, and none further behind the highest than the window is wide, since what lies
-/// there cannot be told from what came before. RFC 6479, a ring of words that never moves.
+/// Detects replayed packets by remembering which counters of one sender's stream have been received. Each counter is accepted at most once.
+/// A counter that is further behind the highest than the window is wide is rejected, because it can't be told from a replay. The bitmap is
+/// a circular array of words that is never shifted, as in RFC 6479.
 /// </summary>
 internal sealed class ReplayWindow
 {
-    /// <summary>How far behind the highest a counter may be.</summary>
+    /// <summary>The number of counters, up to and including the highest, that the window covers.</summary>
     public const int Width = 1_024;
 
     private const int WordBits = 64;
-    // More than the window takes: the word in which the highest lies is not yet full. A power of two, so that the counters' end is no special case.
+    // This is more than the window needs, because the word that holds the highest counter is only partly used. It is a power of two, so
+    // that the end of the counter's range needs no special case.
     private const int Words = 32;
 
     private readonly ulong[] _taken = new ulong[Words];
     private ulong _highest;
 
-    /// <summary>True when <paramref name="counter"/> (from 1) would be taken.</summary>
+    /// <summary>Returns true if <paramref name="counter"/> would be accepted. Counters start at 1.</summary>
     public bool CanTake(ulong counter)
     {
         if (counter > _highest) return true;
         return counter > 0 && _highest - counter < Width && (Word(counter) & Bit(counter)) == 0;
     }
 
-    /// <summary>Takes <paramref name="counter"/>; false when it was taken or cannot be told, and then nothing changes.</summary>
+    /// <summary>
+    /// Records <paramref name="counter"/> as received. Returns false, and changes nothing, if it was received before or is too old.
+    /// </summary>
     public bool TryTake(ulong counter)
     {
         if (!CanTake(counter)) return false;

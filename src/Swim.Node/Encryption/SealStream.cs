@@ -6,15 +6,16 @@ using Swim.Core.Primitives;
 namespace Swim.Node.Sealing;
 
 /// <summary>
-/// Whose packets one counter counts: a node, in one of its lives. <paramref name="Salt"/> is drawn when the counter begins at 1, so that a copy of a
-/// data directory, or one put back from a backup, which has the same id and epoch, still has another stream.
+/// Identifies the sequence of encrypted packets that one node sends during one epoch. Each stream has its own derived key and its own
+/// packet counter. <paramref name="Salt"/> is chosen when the counter starts at 1, so a copied or restored data directory gets a different
+/// stream although it has the same node ID and epoch.
 /// </summary>
 /// <param name="Node">The sender.</param>
-/// <param name="Epoch">Its boot counter, persisted before it is used.</param>
-/// <param name="Salt">Random.</param>
+/// <param name="Epoch">The sender's start number, which is persisted before it is used.</param>
+/// <param name="Salt">A random number.</param>
 internal readonly record struct SealStream(NodeId Node, ulong Epoch, ulong Salt)
 {
-    /// <summary>Bytes in a packet.</summary>
+    /// <summary>The size of this ID in a packet, in bytes.</summary>
     public const int Length = 24;
 
     private static readonly byte[] KeySalt = Encoding.ASCII.GetBytes("swim udp 1");
@@ -30,8 +31,8 @@ internal readonly record struct SealStream(NodeId Node, ulong Epoch, ulong Salt)
     }
 
     /// <summary>
-    /// The stream's own key, by HKDF (RFC 5869): under it the counter alone is the nonce (NIST SP 800-38D section 8.2.1), so no nonce is used twice
-    /// under one key, however many nodes share the secret.
+    /// Derives this stream's key with HKDF (RFC 5869). With a key per stream, the counter alone can be the nonce (NIST SP 800-38D, section
+    /// 8.2.1). No nonce is used twice with the same key, however many nodes share the secret.
     /// </summary>
     public AesGcm Derive(EncryptionKey key)
     {

@@ -4,24 +4,31 @@ using Swim.Core.Primitives;
 namespace Swim.Node.Sealing;
 
 /// <summary>
-/// The streams heard so far, only of holders of a key. Of a node only those of its latest life: those of earlier ones are over, and what
-/// still comes of them is a replay. Bounded; who was not heard of for longest gives way. Owned by one loop.
+/// Keeps the replay window and the ciphers for each stream of encrypted packets that this node has received. A stream is added only after
+/// one of its packets has been authenticated. Only a sender's latest epoch is kept, and a packet from an earlier epoch counts as a replay.
+/// When the table is full, the least recently seen sender is evicted. Only the membership loop uses this class.
 /// </summary>
 internal sealed class SenderStreams(int nodesMax = SenderStreams.NodesMax) : IDisposable
 {
-    /// <summary>The most nodes: more than a member table holds.</summary>
+    /// <summary>The maximum number of senders, which is more than a member table holds.</summary>
     public const int NodesMax = 8_192;
 
-    /// <summary>The most streams of one life: two where a data directory was copied, and some to spare. More are refused.</summary>
+    /// <summary>
+    /// The maximum number of streams in one epoch of a sender. A copied data directory causes a second stream, and the rest are spare.
+    /// Further streams are rejected.
+    /// </summary>
     public const int StreamsMax = 4;
 
     private readonly Dictionary<NodeId, Sender> _senders = [];
     private long _heard;
 
-    /// <summary>How many nodes it knows.</summary>
+    /// <summary>The number of senders in the table.</summary>
     public int Count => _senders.Count;
 
-    /// <summary>The stream; null when it was not heard yet. False when it is one that is over.</summary>
+    /// <summary>
+    /// Looks up a stream. Returns true with a null stream if the stream is new and may be added. Returns false if its packets must be
+    /// rejected, because its epoch is outdated or the sender has too many streams.
+    /// </summary>
     public bool TryFind(in SealStream name, out HeardStream? stream)
     {
         stream = null;
@@ -35,7 +42,7 @@ internal sealed class SenderStreams(int nodesMax = SenderStreams.NodesMax) : IDi
         return stream is not null || sender.Streams.Count < StreamsMax;
     }
 
-    /// <summary>A packet of a stream that <see cref="TryFind"/> did not find was opened: it is one from now on.</summary>
+    /// <summary>Adds a stream that <see cref="TryFind"/> didn't find, after one of its packets has been decrypted.</summary>
     public HeardStream Add(in SealStream name)
     {
         if (_senders.TryGetValue(name.Node, out var sender) && sender.Epoch < name.Epoch) Remove(name.Node, sender);
@@ -50,10 +57,10 @@ internal sealed class SenderStreams(int nodesMax = SenderStreams.NodesMax) : IDi
         return stream;
     }
 
-    /// <summary>A packet of this node was opened.</summary>
+    /// <summary>Records that a packet from this node has been decrypted, for the eviction order.</summary>
     public void Touch(NodeId node) => _senders[node].HeardAt = ++_heard;
 
-    /// <summary>The ring changed: ciphers of keys that are gone are given up.</summary>
+    /// <summary>Disposes of the ciphers of keys that are no longer in the ring.</summary>
     public void Keep(KeyRing ring)
     {
         foreach (var sender in _senders.Values)
@@ -89,7 +96,10 @@ internal sealed class SenderStreams(int nodesMax = SenderStreams.NodesMax) : IDi
     }
 }
 
-/// <summary>One stream heard: what of it was taken, and its ciphers, one for each key it was sealed with.</summary>
+/// <summary>
+/// The receiver's state for one packet stream: the counters that it has received, and a cipher for each cluster key that the sender has
+/// used.
+/// </summary>
 internal sealed class HeardStream(ulong salt) : IDisposable
 {
     private readonly List<(EncryptionKey Key, AesGcm Cipher)> _ciphers = [];
@@ -98,7 +108,7 @@ internal sealed class HeardStream(ulong salt) : IDisposable
 
     public ReplayWindow Window { get; } = new();
 
-    /// <summary>The cipher for a key; null when nothing of this stream came under it.</summary>
+    /// <summary>Returns the cipher for a cluster key, or null if no packet of this stream has used that key yet.</summary>
     public AesGcm? CipherOf(EncryptionKey key)
     {
         foreach (var (known, cipher) in _ciphers)

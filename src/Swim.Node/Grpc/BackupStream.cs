@@ -10,10 +10,13 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Drives a <see cref="BackupRun"/> for one call. It asks for more only when the caller has taken what there is.</summary>
+/// <summary>
+/// Serves one <c>Backup</c> call. It sends the commands that a <see cref="BackupRun"/> requests to the core, and streams the resulting
+/// backup file to the caller. It requests more data only after the caller has read the previous data.
+/// </summary>
 internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupResponse> answers)
 {
-    // Far below the 4 MiB that clients accept by default.
+    // This is well below the 4 MiB that gRPC clients accept by default.
     private const int PieceBytesMax = 1 << 20;
 
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
@@ -60,7 +63,7 @@ internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupRe
     private async Task<(Command, Reply)> AskAsync(Command command, CancellationToken cancel)
     {
         var reply = await parts.AskAsync(command, cancel).ConfigureAwait(false) ?? Busy;
-        // Some refusals come at once, and the run asks again at once.
+        // Some rejections arrive immediately, and the backup retries immediately, so a delay prevents a busy loop.
         if (reply is Refused) await Task.Delay(BusyPause, cancel).ConfigureAwait(false);
         return (command, reply);
     }

@@ -13,19 +13,20 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Grpc;
 
 /// <summary>
-/// Serves <c>SubmitWorkflows</c>. Each entry becomes a call of its own with the caller's rights, so it has its own checks, its own lines in
-/// the audit trail and its own answer.
+/// Serves one <c>SubmitWorkflows</c> call. Each entry is processed as a separate submission with the caller's permissions, so it has its
+/// own checks, its own lines in the audit trail and its own result.
 /// </summary>
 internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, ServerCallContext context)
 {
     public const int EntriesMax = 1_000;
 
-    // A stock client takes answers of 4 MiB.
+    // A standard gRPC client accepts responses of up to 4 MiB. Once a response exceeds this size, warnings are dropped and errors are
+    // shortened.
     private const int TextBytesMax = 1 << 20;
     private const int ShortLength = 200;
 
-    // Entries enter the core a window at a time, so that results and other calls don't wait behind a whole batch. After this time the
-    // rest enter at once, or a slow replica would add its timeout to every window.
+    // Entries enter the core one window at a time, so that task results and other calls don't wait behind a whole batch. After this time,
+    // all remaining entries enter at once. Otherwise, a slow replica would add its timeout to every window.
     private static readonly TimeSpan PacingMax = TimeSpan.FromMilliseconds(500);
 
     private readonly ApiCall? _caller = ApiCall.Of(context);
@@ -94,7 +95,7 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         {
             // When the node stops, the caller must still learn which entries were stored.
             var refusal = fault as RpcException ?? CoreCalls.Interrupted(node);
-            // The audit trail reads it there.
+            // The audit trail reads the entry's result from this header.
             (call as HttpCall)?.Http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
             return AnswerOf(refusal);
         }

@@ -10,26 +10,32 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Gathers which schedules the running applications declare. Nothing is stored: what an instance declares ends with it.</summary>
+/// <summary>
+/// Collects the schedules that running applications declare in their code, from all members of the cluster. Declarations aren't stored, so
+/// a declaration disappears when its application instance stops.
+/// </summary>
 internal static class Declarations
 {
     private const int AskedAtOnceMax = 64;
     private const int BytesMax = 1_024;
     private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>Those of a worker, in the namespaces that its token has.</summary>
+    /// <summary>Returns the declarations in a worker's hello message, limited to the namespaces that the worker's token covers.</summary>
     public static IReadOnlyList<ScheduleDeclaration> Of(WorkerHello hello, ApiCall? call) =>
         hello.Schedules.Count <= DeclaredSchedules.CountMax && hello.Schedules.All(static one => one.CalculateSize() <= BytesMax)
             ? [.. hello.Schedules.Where(one => call?.Grants.Covers(one.Namespace) != false)]
             : throw ApiErrors.Invalid($"A worker can declare {DeclaredSchedules.CountMax} schedules, in {BytesMax} bytes each.");
 
-    /// <summary>Those of all members. The answer is complete only if enough are up, and all of those have answered.</summary>
+    /// <summary>
+    /// Returns the declarations of all members. The result is complete only if enough members are up, and all of those have responded.
+    /// </summary>
     public static async Task<ListDeclarationsResponse> GatherAsync(IApiNode node, string @namespace, CancellationToken cancel)
     {
         var members = node.Members.Where(static member => member.State != MemberState.Left).ToList();
         var live = members.FindAll(static member => member.IsLive);
         var all = node.Declarations.In(@namespace).ToHashSet();
-        // A member that has stopped declares nothing. One of two decides alone, since neither could ever be a majority.
+        // A majority of the members that may be running must be up. A member that stopped gracefully declares nothing, so it doesn't count.
+        // In a cluster of two, one member is enough, because it could never be a majority.
         var mayRun = members.Count(static member => member.IsLive || !member.Meta.IsDraining);
         var why = live.Count * 2 > mayRun || members.Count == 2 ? null : $"Only {live.Count} of {members.Count} members are up.";
         foreach (var some in live.Where(member => member.Id != node.Self).Chunk(AskedAtOnceMax))
@@ -54,7 +60,7 @@ internal static class Declarations
         }
         catch (RpcException failure)
         {
-            // Under TLS, an older node takes a method that it does not know for one of users.
+            // With TLS, an older node treats an unknown method as one for users, and rejects the call with a different status.
             var isOlder = failure.StatusCode == StatusCode.Unimplemented || member.Meta.Level < node.FindMember(node.Self)?.Meta.Level;
             return new() { Incomplete = $"Member {member.Meta.Name} {(isOlder ? "has an older version" : "did not answer")}." };
         }

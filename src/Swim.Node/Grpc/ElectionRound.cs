@@ -10,16 +10,21 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Asks the members where they would like the centre, and has their votes stored and counted.</summary>
+/// <summary>
+/// Runs one election of the central scheduler (the centre). It asks each live member for its vote, and then has the core store and count
+/// the votes.
+/// </summary>
 internal sealed class ElectionRound(NodeParts parts, CancellationToken cancel)
 {
     private const int AskedAtOnce = 100;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    // However many members are silent, the caller has its answer before it gives up.
+    // The whole round has a deadline, so that the caller gets a response before it gives up, however many members don't respond.
     private readonly DateTime _end = DateTime.UtcNow + (2 * Patience);
 
-    /// <summary>This node's vote: for the member with the shortest round trip, or for itself while it has measured none.</summary>
+    /// <summary>
+    /// Returns this node's vote: the member with the shortest round-trip time, or this node itself if it has measured none.
+    /// </summary>
     public ElectResponse OwnVote()
     {
         var measured = parts.Members.Where(member => member is { IsLive: true, IsOnRing: true } && member.Id != parts.Self)
@@ -61,7 +66,7 @@ internal sealed class ElectionRound(NodeParts parts, CancellationToken cancel)
         {
             using var call = new Cluster.ClusterClient(parts.InvokerOf(member))
                 .ElectAsync(new ElectRequest { Local = true }, null, deadline < _end ? deadline : _end, cancel);
-            // Another node may have its address by now.
+            // Check the ID, because another node may have taken over the member's address.
             return (await call.ConfigureAwait(false)).Voters.FirstOrDefault(voter => voter.NodeId == silent.NodeId) ?? silent;
         }
         catch (RpcException)

@@ -6,7 +6,10 @@ using WorkflowState = Swim.V1.WorkflowState;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates explanations. The numbers of the enumerations are the same on purpose.</summary>
+/// <summary>
+/// Converts the core's explanation of why tasks aren't running to the API's message. The core's and the API's enums deliberately have the
+/// same values, so they can be cast.
+/// </summary>
 internal static class ExplainMapping
 {
     public static ExplainWorkflowResponse ToProto(Explained explained)

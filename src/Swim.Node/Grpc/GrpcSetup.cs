@@ -3,7 +3,7 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The gRPC server, and how large the messages of each service may be.</summary>
+/// <summary>Registers the gRPC server, with the maximum message size of each service.</summary>
 internal static class GrpcSetup
 {
     public const int RequestBytesMax = 40 << 20;
@@ -14,7 +14,8 @@ internal static class GrpcSetup
         {
             grpc.MaxReceiveMessageSize = RequestBytesMax;
             grpc.MaxSendMessageSize = PeerMessageBytesMax;
-            // Its catch-all would answer every unknown HTTP path of two parts with 405; ErrorTrailer answers unknown services.
+            // The default catch-all route would respond with 405 to every unknown HTTP path that has two segments. ErrorTrailer handles
+            // unknown gRPC services instead.
             grpc.IgnoreUnknownServices = true;
             grpc.Interceptors.Add<TrailerLimit>();
         }).AddServiceOptions<PeerService>(static grpc => grpc.MaxReceiveMessageSize = PeerMessageBytesMax)

@@ -3,10 +3,13 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>What a node that leaves still has to hand over, as the API shows it.</summary>
+/// <summary>
+/// Builds the progress report for a node that is leaving its cluster: the tasks that are still running, and the buckets that each new owner
+/// is still missing.
+/// </summary>
 internal static class HandoffMapping
 {
-    /// <summary>Looks into the state loop.</summary>
+    /// <summary>Queries the state loop for the current progress.</summary>
     public static async Task<LeaveResponse> LookAsync(NodeParts parts, bool isLeaving, CancellationToken cancel)
     {
         var look = await parts.State.LookAsync().WaitAsync(cancel).ConfigureAwait(false);

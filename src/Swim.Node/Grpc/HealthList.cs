@@ -5,19 +5,19 @@ using ServingStatus = Swim.HealthV1.HealthCheckResponse.Types.ServingStatus;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The method <c>List</c> of grpc.health.v1, which the package with the others does not have.</summary>
+/// <summary>Implements the <c>List</c> method of grpc.health.v1, which the gRPC health check package doesn't provide.</summary>
 [BindServiceMethod(typeof(HealthList), nameof(Bind))]
 internal class HealthList(Readiness readiness)
 {
-    /// <summary>As clients call it.</summary>
+    /// <summary>The method's definition, as clients call it.</summary>
     public static Method<HealthListRequest, HealthListResponse> Method { get; } = new(
         MethodType.Unary, "grpc.health.v1.Health", nameof(List), MarshallerOf(HealthListRequest.Parser), MarshallerOf(HealthListResponse.Parser));
 
-    /// <summary>Tells the server of the one method.</summary>
+    /// <summary>Registers the method with the gRPC server.</summary>
     public static void Bind(ServiceBinderBase binder, HealthList? service) =>
         binder.AddMethod(Method, service is null ? null : new UnaryServerMethod<HealthListRequest, HealthListResponse>(service.List));
 
-    /// <summary>Every service that has a status, with it. Virtual, as the server wants what it calls.</summary>
+    /// <summary>Returns the health status of every service. The gRPC server requires a service method to be virtual.</summary>
     public virtual Task<HealthListResponse> List(HealthListRequest request, ServerCallContext context)
     {
         var status = new HealthCheckResponse { Status = readiness.IsReady ? ServingStatus.Serving : ServingStatus.NotServing };

@@ -6,8 +6,8 @@ using ServingStatus = Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus;
 namespace Swim.Node.Grpc;
 
 /// <summary>
-/// Tells those who watch the health service of a change, within a second. It starts with the first call of that service,
-/// whereas the framework's publisher would wake the thread pool of every node each second.
+/// Publishes changes of the node's readiness to clients that watch the gRPC health service, within one second. It starts with the first
+/// call to that service. The framework's own publisher would wake the thread pool of every node each second, even if nobody watches.
 /// </summary>
 internal static class HealthPublisher
 {

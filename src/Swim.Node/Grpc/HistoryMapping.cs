@@ -6,7 +6,10 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates the history. A page token is the stamp of the page's last entry.</summary>
+/// <summary>
+/// Converts the request and response of <c>GetHistory</c>, which lists the events of one workflow. A page token is the timestamp of the
+/// previous page's last entry, in hexadecimal.
+/// </summary>
 internal static class HistoryMapping
 {
     public static HistoryCommand FromProto(V1.GetHistoryRequest request, string @namespace, WorkflowId id)

@@ -3,10 +3,13 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>What the status of a node says of its history files.</summary>
+/// <summary>
+/// Builds the part of a node's status that describes its history files, which archive finished workflows, and the disk space that is left
+/// for them.
+/// </summary>
 internal static class HistoryStatusMapping
 {
-    /// <summary>Null where there are none.</summary>
+    /// <summary>Returns null if the node has no history files.</summary>
     public static HistoryStatus? ToProto(StateSnapshot state)
     {
         if (state.History is not { Files: > 0 } history) return null;

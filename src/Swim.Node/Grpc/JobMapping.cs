@@ -10,7 +10,10 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Checks and translates what a submission says beside its document: its key rule, parent, headers and failure handler.</summary>
+/// <summary>
+/// Validates and converts the options that a submission has besides its document: its key policy, the workflow that it waits for, its
+/// headers and its failure handler.
+/// </summary>
 internal static class JobMapping
 {
     private const int AliasesMax = 64;
@@ -18,7 +21,7 @@ internal static class JobMapping
     private const int DelayDaysMax = 3_650;
     private const int HeaderNameLengthMax = 128;
 
-    /// <summary>Returns the terms of a submission, or null if it has none.</summary>
+    /// <summary>Returns the options of a submission, or null if it has none.</summary>
     public static JobTerms? TermsOf(SubmitWorkflowRequest request, ApiCall? caller)
     {
         var policy = PolicyOf(request);
@@ -38,7 +41,7 @@ internal static class JobMapping
         };
     }
 
-    /// <summary>Returns the terms that a schedule can have too, or null if there are none.</summary>
+    /// <summary>Returns the options that a schedule can also have, or null if there are none.</summary>
     public static JobTerms? TermsOf(IReadOnlyDictionary<string, string> headers, string failureHandler, ApiCall? caller)
     {
         if (failureHandler.Length == 0) return headers.Count == 0 ? null : new JobTerms { Headers = JsonOf(headers) };
@@ -65,10 +68,11 @@ internal static class JobMapping
             : throw ApiErrors.Invalid("enqueued_by must be the 32 hexadecimal digits of a workflow's ID, or empty.");
     }
 
+    /// <summary>Parses a call ID, which orders the calls that use the same job key.</summary>
     public static CallId CallOf(string text) => CallId.TryParse(text, out var call) ? call : throw ApiErrors.Invalid(
         "call_id must be 32 hexadecimal digits: 16 for the microseconds since 1970, and 16 random ones. Leave it empty to have one drawn.");
 
-    /// <summary>Returns stored headers. Bytes that no node of this cluster would have written give none.</summary>
+    /// <summary>Parses stored headers. Malformed data, which no node would have written, yields no headers.</summary>
     public static Dictionary<string, string> HeadersOf(ReadOnlyMemory<byte> json)
     {
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);

@@ -5,17 +5,20 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Gives the cluster's key to a node whose join token the gate has verified.</summary>
+/// <summary>
+/// Implements the <c>Join</c> gRPC service, which gives the cluster key to a new node. The <c>AccessGate</c> has already verified the
+/// node's join token.
+/// </summary>
 internal sealed class JoinService(NodeParts parts) : V1.Join.JoinBase
 {
-    // Whoever stole the old key can sign a join token, and must not be given the new one.
+    // Keys are rotated after a leak. Anyone who has the old key can sign a join token, and must not be given the new key.
     private static readonly Denial KeysChanging = new(StatusCode.FailedPrecondition, "KEYS_CHANGING",
         "No node can join while the cluster has several keys. Finish with 'swim keys remove', then make a new token.");
 
     public override Task<V1.FetchKeyResponse> FetchKey(V1.FetchKeyRequest request, ServerCallContext context)
     {
         var call = ApiCall.Of(context)!;
-        // Again here: the keys may have changed since the gate let the call begin.
+        // Check the key again, because the keys may have changed since the token was verified.
         if (parts.Keys!.Ring.Keys is not [var key] || key.Fingerprint != call.Token?.Key) throw call.Deny(KeysChanging);
         var contact = parts.Security!.Contact;
         return Task.FromResult(new V1.FetchKeyResponse

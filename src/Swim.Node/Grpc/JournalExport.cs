@@ -6,7 +6,10 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Gives a client what a worker would be told of a run, so that it can replay the run elsewhere.</summary>
+/// <summary>
+/// Serves <c>GetJournal</c>. It gives a client the same journal that a worker would receive for a run of a workflow method, so that the
+/// client can replay the run elsewhere.
+/// </summary>
 internal static class JournalExport
 {
     public static async Task<V1.GetJournalResponse> ReadAsync(CoreCalls core, V1.GetJournalRequest request, ServerCallContext context)
@@ -15,6 +18,8 @@ internal static class JournalExport
         var id = RequestText.IdOf(request.WorkflowId);
         var page = await core.AskAsync<JournalPage>(new ReadJournalCommand(space, id, request.After, 0), context).ConfigureAwait(false);
         var answer = new V1.GetJournalResponse { Page = JournalMapping.ToProto(page) };
+
+        // Only the first page describes the run.
         if (request.After != 0) return answer;
 
         var given = await core.AskAsync<InputShown>(new InputCommand(space, id, "", 0), context).ConfigureAwait(false);

@@ -10,7 +10,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Changes keys on all members: does what is asked here first, and then asks the others to.</summary>
+/// <summary>
+/// Serves the calls that list, install, select and remove cluster keys. It applies a change on this node first, and then sends it to every
+/// other member as a <c>Local</c> request, which isn't forwarded again. The response has a row for each member.
+/// </summary>
 internal sealed class KeyRounds(NodeParts parts)
 {
     private const int AtOnceMax = 32;
@@ -21,7 +24,7 @@ internal sealed class KeyRounds(NodeParts parts)
 
     public Task<KeysResponse> ListKeysAsync(ListKeysRequest request, CancellationToken cancellation)
     {
-        // A node without keys is asked so that it says of each member whether it is alone in that.
+        // A node without keys responds too, so that the operator can see whether the other members have keys.
         var here = OwnAnswer(parts.Keys is not null);
         return request.Local ? Task.FromResult(AnswerOf([here])) : AskAllAsync(here, List, cancellation);
     }
@@ -40,7 +43,7 @@ internal sealed class KeyRounds(NodeParts parts)
     public async Task<KeysResponse> UseKeyAsync(UseKeyRequest request, CancellationToken cancellation)
     {
         var keys = KeeperFor(request.Fingerprint);
-        // Before anything changes: who has not got it could not read the others.
+        // Check before anything changes, because a member that doesn't have the key couldn't decrypt the packets of the other members.
         if (!request.Local && !request.Force && keys.Ring.Find(request.Fingerprint) is { } key)
         {
             var present = await AskAllAsync(OwnAnswer(true), List, cancellation).ConfigureAwait(false);
@@ -60,7 +63,7 @@ internal sealed class KeyRounds(NodeParts parts)
         {
             var present = await AskAllAsync(OwnAnswer(true), List, cancellation).ConfigureAwait(false);
             RefuseWhere(present, member => string.Equals(member.Keys.FirstOrDefault(), request.Fingerprint, StringComparison.OrdinalIgnoreCase), "KEY_IS_PRIMARY", "must switch to another key first, with 'swim keys use'");
-            // One that is cut off may seal with it, and so may one that is down when it starts again.
+            // An unreachable member may be encrypting with this key, and a member that is down may do so when it restarts.
             if (!request.Force) RefuseWhere(present, static member => !member.Done && member.Code != "NO_KEYS", "MEMBER_SILENT", "did not answer and may encrypt with this key. Wait for them, take them out with 'swim remove', or use force");
         }
 
@@ -97,7 +100,8 @@ internal sealed class KeyRounds(NodeParts parts)
         throw ApiErrors.Of(StatusCode.FailedPrecondition, code, $"{string.Join(", ", against.Take(NamedMax))}{more} {what}.");
     }
 
-    // One that was mistyped would else be gone at once, and the one that was meant stay.
+    // The format is checked because removing an unknown key succeeds. A mistyped fingerprint would appear to work, and the intended key
+    // would remain.
     private KeyKeeper KeeperFor(string fingerprint) =>
         fingerprint.Length == EncryptionKey.FingerprintDigits && fingerprint.All(char.IsAsciiHexDigit) ? Keeper()
             : throw ApiErrors.Invalid($"fingerprint must be {EncryptionKey.FingerprintDigits} hexadecimal digits. 'swim keys list' shows them.");
@@ -121,7 +125,7 @@ internal sealed class KeyRounds(NodeParts parts)
         try
         {
             var answer = await ask(new Cluster.ClusterClient(parts.Channels.To(member.Meta.GrpcAddress)), DateTime.UtcNow + Deadline, cancel).ConfigureAwait(false);
-            // Of a member only what it says of its keys is taken: who it is is known.
+            // Only the keys and the result are taken from the response. The member's identity is already known.
             if (answer.Members is not [var own]) return Failed(row, "INTERNAL", "The member returned an invalid answer.");
             (row.Done, row.Saved, row.Code, row.Message) = (own.Done, own.Saved, own.Code, own.Message);
             row.Keys.Add(own.Keys.Take(KeyRing.KeysMax));

@@ -10,7 +10,10 @@ using ProtoState = Swim.V1.WorkflowState;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates lists. A page token names the last workflow of its page, so a page stays where it is whatever is submitted meanwhile.</summary>
+/// <summary>
+/// Converts the request and response of <c>ListWorkflows</c>. A page token names the last workflow of the previous page, so new submissions
+/// don't shift later pages.
+/// </summary>
 internal static class ListMapping
 {
     private const int PageSizeDefault = 100;
@@ -18,7 +21,7 @@ internal static class ListMapping
     private const int StampDigits = 16;
     private const int SearchLengthMax = 4_096;
 
-    /// <summary>The command for a request. Throws INVALID_ARGUMENT with the field that is wrong.</summary>
+    /// <summary>Creates the core's command for a request. Throws INVALID_ARGUMENT with the name of the invalid field.</summary>
     public static ListCommand FromProto(ListWorkflowsRequest request, string @namespace)
     {
         if (request.PageSize is < 0 or > ListCommand.LimitMax) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {ListCommand.LimitMax}, or 0 for {PageSizeDefault}.");
@@ -27,7 +30,7 @@ internal static class ListMapping
         if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit)) throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
         RequestText.Check("key", request.Key);
-        // A key does not narrow the buckets, since a continuation lies in that of its parent.
+        // A key doesn't narrow down the buckets, because a continuation is stored in its parent's bucket.
         var buckets = BucketsOf(idPrefix);
         return new ListCommand(
             @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, buckets)
@@ -51,7 +54,7 @@ internal static class ListMapping
             : throw ApiErrors.Invalid($"{time}_since_unix_ms is later than {time}_until_unix_ms: swap them.");
     }
 
-    // For a whole ID, only its owner is asked.
+    // A complete ID determines the bucket, so only that bucket's owner is queried.
     private static BucketSet BucketsOf(string idPrefix)
     {
         if (!WorkflowId.TryParse(idPrefix, out var id)) return BucketSet.All();
@@ -60,7 +63,7 @@ internal static class ListMapping
         return one;
     }
 
-    // Null where older members can answer too.
+    // Returns null if the request has none of these filters, so that members with an older version can serve it too.
     private static RunSearch? SearchOf(ListWorkflowsRequest request)
     {
         if (request is { Labels.Count: 0, Error: "", SinceUnixMs: 0, UntilUnixMs: 0, Children: false, Paused: false }) return null;
@@ -105,12 +108,12 @@ internal static class ListMapping
         Key = list.Key.Length > 0 ? list.Key : summary.Brief?.Key ?? "",
     };
 
-    /// <summary>The token of the next page; empty after the last.</summary>
+    /// <summary>Returns the token for the next page, or an empty string after the last page.</summary>
     public static string NextOf(PageReply page) => page.Next is { } place ? TokenOf(place) : "";
 
     private static string TokenOf(ListPlace place) => ProtoMapping.Hex(place.Created.Value) + place.Id;
 
-    /// <summary>The place that a token names. Throws INVALID_ARGUMENT for one that no node gave.</summary>
+    /// <summary>Returns the position in the list that a token names. Throws INVALID_ARGUMENT if the token is malformed.</summary>
     public static ListPlace PlaceOf(string token)
     {
         if (token.Length == 0) return ListPlace.Start;

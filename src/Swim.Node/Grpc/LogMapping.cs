@@ -7,7 +7,7 @@ using Swim.Node.Workers;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The log of an attempt as the API shows it.</summary>
+/// <summary>Converts the log of one task attempt to the response of <c>GetLogs</c>.</summary>
 internal static class LogMapping
 {
     public static V1.GetLogsResponse ToProto(LogsShown logs, long from)
@@ -16,7 +16,8 @@ internal static class LogMapping
         var isLatest = logs.Attempt == task.Attempt;
         var hasSucceeded = isLatest && task.State == TaskState.Succeeded;
         var failure = hasSucceeded ? null : past?.Failure ?? (isLatest ? task.Failure : null);
-        // A short program has no log, and neither has one that an older node ran: what it wrote is stored with its end.
+        // A short-lived program has no log, and neither does a program that an older node ran. Its output is stored with the attempt's
+        // result instead.
         var written = logs.Next == 0 && task.Tool == ToolCatalog.Shell ? WrittenBy(task, past, hasSucceeded).ToList() : [];
         return new V1.GetLogsResponse
         {

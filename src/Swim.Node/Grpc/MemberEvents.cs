@@ -8,10 +8,10 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates what followers of the members are told.</summary>
+/// <summary>Converts membership updates to the messages of the <c>WatchMembers</c> stream.</summary>
 internal static class MemberEvents
 {
-    /// <summary>A message for one news; null for what is of no use to a follower.</summary>
+    /// <summary>Returns the message for an update, or null if the update is of no interest to clients.</summary>
     public static WatchMembersResponse? ToProto(MemberNews news, MembershipLoop membership, Func<MemberRecord, Member> shown)
     {
         if (news is AllMembers all)

@@ -5,10 +5,12 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>How a request names a member: by its id or the first digits of it, its name, or the address of its gRPC port.</summary>
+/// <summary>
+/// Resolves a user's reference to a member, which can be the member's ID, the first digits of the ID, its name, or its gRPC address.
+/// </summary>
 internal static class MemberReference
 {
-    /// <summary>The member that is meant. Throws INVALID_ARGUMENT where several are, NOT_FOUND where none is.</summary>
+    /// <summary>Returns the member that matches. Throws INVALID_ARGUMENT if several members match, and NOT_FOUND if none does.</summary>
     public static MemberRecord Resolve(IEnumerable<MemberRecord> members, string reference)
     {
         if (reference.Length == 0) throw ApiErrors.Invalid("member is empty. Give a name, a node ID or its first digits, or HOST:PORT.");

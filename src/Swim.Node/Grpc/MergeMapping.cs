@@ -6,12 +6,16 @@ using WorkflowState = Swim.V1.WorkflowState;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates merge reports and lists of them. The numbers of the enumerations are the same on purpose.</summary>
+/// <summary>
+/// Converts merge reports, and lists of them, to the API's messages. A merge report describes the tasks of a workflow that ran twice, such
+/// as on both sides of a partition, and which result was kept. The core's and the API's enums deliberately have the same values, so they
+/// can be cast.
+/// </summary>
 internal static class MergeMapping
 {
     private const int PageSizeDefault = 20;
 
-    /// <summary>The command for a request. Throws INVALID_ARGUMENT with the field that is wrong.</summary>
+    /// <summary>Creates the core's command for a request. Throws INVALID_ARGUMENT with the name of the invalid field.</summary>
     public static ListCommand FromProto(ListMergesRequest request, string @namespace)
     {
         if (request.PageSize is < 0 or > ListCommand.MergedLimitMax) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {ListCommand.MergedLimitMax}, or 0 for {PageSizeDefault}.");
@@ -39,7 +43,7 @@ internal static class MergeMapping
         return response;
     }
 
-    /// <summary>A report; null for none.</summary>
+    /// <summary>Converts a report. Returns null if there is none.</summary>
     public static V1.MergeReport? ToProto(Swim.Core.Contract.MergeReport? report)
     {
         if (report is null) return null;

@@ -8,7 +8,7 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The API's limits of namespaces.</summary>
+/// <summary>Implements the <c>Namespaces</c> gRPC service, which sets and lists the limits of namespaces.</summary>
 internal sealed class NamespacesService(IApiNode node) : Namespaces.NamespacesBase
 {
     private readonly CoreCalls _core = new(node);

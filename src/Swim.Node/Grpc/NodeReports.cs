@@ -9,7 +9,10 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Makes the report of this node, and gathers those of the others.</summary>
+/// <summary>
+/// Serves <c>GetReports</c>. It builds this node's report, with its version, load, limits, circuit breakers and connectivity problems, and
+/// collects the same report from the other live members.
+/// </summary>
 internal sealed class NodeReports(NodeParts parts, string @namespace, ServerCallContext context)
 {
     private const int ListedMax = 100;
@@ -24,6 +27,9 @@ internal sealed class NodeReports(NodeParts parts, string @namespace, ServerCall
         return new GetReportsResponse { Reports = { await Task.WhenAll([OwnAsync(), .. others.Select(AskAsync)]).ConfigureAwait(false) } };
     }
 
+    /// <summary>
+    /// Returns true if a member doesn't respond, or responds only through another member or over gRPC instead of directly over UDP.
+    /// </summary>
     private static bool IsTroubled(MemberReach member) =>
         member.State is V1.MemberState.Suspect or V1.MemberState.Dead || member.Way is V1.ReachWay.Helper or V1.ReachWay.Stream;
 
@@ -87,7 +93,7 @@ internal sealed class NodeReports(NodeParts parts, string @namespace, ServerCall
         {
             using var call = new Cluster.ClusterClient(parts.InvokerOf(member))
                 .GetReportsAsync(request, null, DateTime.UtcNow + Patience, context.CancellationToken);
-            // Another node may have its address by now.
+            // Check the ID, because another node may have taken over the member's address.
             return (await call.ConfigureAwait(false)).Reports.FirstOrDefault(report => report.NodeId == silent.NodeId) ?? silent;
         }
         catch (RpcException)

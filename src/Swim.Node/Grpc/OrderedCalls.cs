@@ -7,12 +7,17 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Draws the call ID for a caller that has sent none, and takes another one if the planner asks for that.</summary>
+/// <summary>
+/// Generates a call ID for a request that has none. A call ID starts with a timestamp, and orders the calls that use the same job key. If
+/// the planner rejects the ID as out of order, the request is retried with the ID that the planner suggests.
+/// </summary>
 internal static class OrderedCalls
 {
     private const int DrawsMax = 3;
 
-    /// <summary><paramref name="ask"/> is given an ID, and whether that was only just drawn.</summary>
+    /// <summary>
+    /// Sends a request with a generated ID. The callback receives the ID, and a flag that is true if the ID was just generated.
+    /// </summary>
     public static async Task<T> DrawAndAskAsync<T>(IApiNode node, Func<CallId, bool, Task<T>> ask)
     {
         var call = new CallId(node.NowMs * CallId.UsPerMs, StableHash.Of(node.NewGuid().ToString()));

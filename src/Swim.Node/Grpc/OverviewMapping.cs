@@ -8,12 +8,15 @@ using static Swim.Core.Contract.OverviewPart;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates concerns and failures, and adds the owners' parts of an overview up.</summary>
+/// <summary>
+/// Builds the response of <c>GetOverview</c> by adding up the partial counts from each owner. It also converts the filters and details for
+/// concerns, which are the reasons why a workflow needs attention.
+/// </summary>
 internal static class OverviewMapping
 {
     private static readonly RunConcern[] All = [.. Enum.GetValues<RunConcern>().Skip(1)];
 
-    /// <summary>Null where older members can answer too.</summary>
+    /// <summary>Returns null if the request has none of these filters, so that members with an older version can serve it too.</summary>
     public static RunFocus? FocusOf(ListWorkflowsRequest request)
     {
         if (request is { Concern: RunConcern.Unspecified, NamePart: "", FailedTool: "", FailedCode: "" }) return null;
@@ -56,6 +59,7 @@ internal static class OverviewMapping
         };
     }
 
+    /// <summary>Converts the API's concern number n to the core's flag, which is bit n - 1. Zero becomes no flag.</summary>
     private static Concerns BitOf(RunConcern concern) => (Concerns)((1 << (int)concern) >> 1);
 
     private static EventWait ToProto(AwaitedEvent wait) =>
@@ -85,7 +89,8 @@ internal static class OverviewMapping
         let waiting = same.Sum(static one => (long)one.Waiting)
         select new ToolBacklog { Tool = same.Key, Waiting = waiting, Unserved = same.Sum(static one => (long)one.Unserved) };
 
-    // A part may have been counted a few slots ago. What was open then is taken to be so still.
+    // Adds up the counts for one time slot of the chart. An owner may have counted its part a few slots ago. The workflows that were open
+    // then are assumed to be still open.
     private static OverviewSlot SlotOf(IReadOnlyList<OverviewPart> parts, long number)
     {
         var slot = new OverviewSlot { StartUnixMs = number * SlotMs };

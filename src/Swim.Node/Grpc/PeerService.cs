@@ -9,10 +9,14 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Takes in what other nodes of the cluster send; anybody else is refused and counted.</summary>
+/// <summary>
+/// Implements the <c>Peer</c> gRPC service, which receives messages from the other nodes of the cluster. Calls that don't name this cluster
+/// are rejected and counted.
+/// </summary>
 internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
 {
-    // A credit costs both nodes as much as a batch does. Senders of every version have a window of four times as many frames.
+    // A credit tells the sender how many frames have been received, for flow control. It costs both nodes as much as a batch of frames, so
+    // credits are sent sparingly. Senders of every version have a window of four times this many frames.
     private const ulong CreditEveryFrames = 256;
 
     public override async System.Threading.Tasks.Task Exchange(
@@ -22,7 +26,7 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
         CheckRecipient(context);
         ulong taken = 0;
         ulong creditAt = 0;
-        // The streams of others stay open as long as they run; a node that stops would wait for them.
+        // A peer keeps its stream open for as long as it runs, so the stream must be cancelled when this node stops.
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);
         try
         {
@@ -31,7 +35,7 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
                 parts.State.OnFrames(from, requestStream.Current.Frames.Select(static frame => frame.Memory));
                 taken += (ulong)requestStream.Current.Frames.Count;
 
-                // A new stream and an empty message are always answered, so that a caller can try the connection.
+                // The first frames of a stream and an empty message always get a credit, so that a caller can test the connection.
                 if (taken > CreditEveryFrames && taken < creditAt && requestStream.Current.Frames.Count > 0) continue;
                 creditAt = taken + CreditEveryFrames;
                 await responseStream.WriteAsync(new PeerCredit { Taken = taken }, end.Token).ConfigureAwait(false);

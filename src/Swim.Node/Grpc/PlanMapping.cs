@@ -3,7 +3,9 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The tasks that a document would run.</summary>
+/// <summary>
+/// Lists the tasks that a workflow document would run, including those in loops and groups, for the response of <c>ValidateWorkflow</c>.
+/// </summary>
 internal static class PlanMapping
 {
     private const int TasksMax = 10_000;

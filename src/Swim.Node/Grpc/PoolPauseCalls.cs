@@ -14,6 +14,9 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
 {
     private readonly CoreCalls _core = new(node);
 
+    /// <summary>
+    /// True if a live member is too old to understand the command that lists pauses. This node then responds from its own copy.
+    /// </summary>
     private bool HasOlderMember => node.ClusterLevel < LanguageLevel.OfJobControl
         && node.Members.Any(static member => member.IsLive && member.Meta.Level < LanguageLevel.OfJobControl);
 

@@ -12,12 +12,15 @@ using WorkflowState = Swim.V1.WorkflowState;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The one place that knows both the API's messages and the core's. The numbers of the enumerations are the same on purpose.</summary>
+/// <summary>
+/// Converts the core's workflows, tasks and members to the API's protobuf messages. The core's and the API's enums deliberately have the
+/// same values, so most of them can be cast.
+/// </summary>
 internal static class ProtoMapping
 {
     public static Workflow ToProto(WorkflowView view) => ToProto(view, null, null);
 
-    /// <summary>The same, with the tasks of an earlier answer where they are those of its view.</summary>
+    /// <summary>Converts a workflow, and reuses the task messages of the previous conversion for the tasks that haven't changed.</summary>
     public static Workflow ToProto(WorkflowView view, WorkflowView? seen, Workflow? told)
     {
         var workflow = new Workflow
@@ -88,7 +91,7 @@ internal static class ProtoMapping
         Tags = { MemberTags.PairsOf(member.Meta.Tags).ToDictionary() },
     };
 
-    /// <summary>Whole microseconds; -1 for none.</summary>
+    /// <summary>Converts a duration to whole microseconds, or to -1 if it is null.</summary>
     public static long Micros(TimeSpan? time) => time is { } known ? (long)known.TotalMicroseconds : -1;
 
     public static Problem ToProto(Swim.Core.Workflows.Documents.DocumentError error) =>

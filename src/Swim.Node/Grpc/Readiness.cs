@@ -4,10 +4,14 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Whether clients are best sent to this node: one answer for <c>/readyz</c> and for gRPC's health service.</summary>
+/// <summary>
+/// Determines whether clients should be sent to this node. <c>/readyz</c> and the gRPC health service both use this result.
+/// </summary>
 internal sealed class Readiness(Task<NodeParts> parts, ConnectionPlaces places) : IHealthCheck
 {
-    /// <summary>True from when the node has joined its cluster until it begins to stop, but not while something keeps it from taking work.</summary>
+    /// <summary>
+    /// True from when the node has joined its cluster until it starts to shut down, except while it can't accept work or connections.
+    /// </summary>
     public bool IsReady => parts.IsCompletedSuccessfully && parts.Result is { IsReady: true, Stopping.IsCancellationRequested: false } && !places.IsFull;
 
     /// <inheritdoc/>

@@ -6,7 +6,10 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Shows a placement: how many buckets each member owns and plans, and who owns the bucket of one workflow.</summary>
+/// <summary>
+/// Builds the response of <c>GetRing</c>: how many buckets each member owns and plans, and optionally which members own the bucket of one
+/// workflow.
+/// </summary>
 internal static class RingMapping
 {
     public static GetRingResponse ToProto(Placement placement, ReplicaCore replica, MembersSnapshot members, WorkflowId? workflow, Func<NodeId, TimeSpan?> roundTripTo)

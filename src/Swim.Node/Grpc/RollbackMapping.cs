@@ -2,7 +2,7 @@ using Swim.Core.Contract;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Rollbacks as the API shows them.</summary>
+/// <summary>Converts the state of a workflow's rollback, which compensates the effects of its tasks, to the API's messages.</summary>
 internal static class RollbackMapping
 {
     public static V1.Rollback? ToProto(RollbackView? view) => view is null ? null : new()

@@ -4,14 +4,17 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Shows how far members are from one another, by what one node knows.</summary>
-/// <param name="self">That node.</param>
-/// <param name="own">Where it stands.</param>
-/// <param name="peers">What it measured of the others, and where they stand.</param>
-/// <param name="now">The time of that.</param>
+/// <summary>
+/// Builds the response of <c>GetRtt</c>: the round-trip times between members, as one node knows them. Each node has a network coordinate
+/// (Vivaldi), and the distance between two coordinates estimates their round-trip time.
+/// </summary>
+/// <param name="self">The node whose knowledge is used.</param>
+/// <param name="own">That node's coordinate.</param>
+/// <param name="peers">The coordinates of the other members, and the round-trip times that the node has measured to them.</param>
+/// <param name="now">The time at which this data was read.</param>
 internal sealed class RttMapping(NodeId self, Coordinate own, IReadOnlyDictionary<NodeId, PeerDistance> peers, Now now)
 {
-    /// <summary>The way between two members, which may be the same.</summary>
+    /// <summary>Returns the round-trip time between two members, which may be the same member. Unknown times are -1.</summary>
     public MemberRtt ToProto(MemberRecord from, MemberRecord to)
     {
         var (one, other) = (PlaceOf(from.Id), PlaceOf(to.Id));

@@ -8,7 +8,10 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Between the messages of schedules and those of the core. Throws INVALID_ARGUMENT with the field that is wrong.</summary>
+/// <summary>
+/// Validates and converts between the API's schedule messages and the core's types. An invalid request throws INVALID_ARGUMENT with the
+/// name of the field.
+/// </summary>
 internal static class ScheduleMapping
 {
     public const int BackfillMax = 10_000;
@@ -40,6 +43,7 @@ internal static class ScheduleMapping
         return (ScheduleSyntax.InDialect(inherited ?? named, cron), inherited);
     }
 
+    /// <summary>Returns the range of past occurrences to backfill, which includes <c>from</c> and excludes <c>to</c>.</summary>
     public static TickRange RangeOf(BackfillScheduleRequest request, ScheduleTiming timing, long nowMs)
     {
         var (from, to) = (TimeOf("from", request.From, timing), request.To.Length == 0 ? nowMs : TimeOf("to", request.To, timing));
@@ -84,7 +88,7 @@ internal static class ScheduleMapping
             .Order(StringComparer.Ordinal);
     }
 
-    // An older owner reports only occurrences.
+    // An owner with an older version reports only the runs of occurrences, so the last of those is used instead.
     private static LastRun? LastRunOf(ScheduleView view) => view.LastRun != default ? view.LastRun
         : view.Progress.Run != default ? new LastRun(view.Progress.Run, view.Progress.TickMs, view.Progress.Run)
         : null;
@@ -109,8 +113,9 @@ internal static class ScheduleMapping
             + $"For a schedule that runs only by hand, write {ScheduleSyntax.Never} (SwimCron.Never in C#).");
     }
 
-    // It need not occur: Hangfire's Cron.Never() doesn't, and an application must still start after the year in its expression has passed.
-    // Clients recognize a node without dialects by the words "cron 'quartz:" in its error, so this error must not contain them.
+    // An expression in a dialect doesn't have to occur. Hangfire's Cron.Never() doesn't, and an application must still start after the year
+    // in its expression has passed. Clients recognize a node without dialects by the words "cron 'quartz:" in its error, so this error must
+    // not contain them.
     private static string CronOf(string dialect, string expression, NamedZone zone)
     {
         var cron = ScheduleSyntax.InDialect(dialect, expression);

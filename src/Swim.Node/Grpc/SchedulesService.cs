@@ -10,7 +10,10 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The API's schedules: checks and translates, then asks the state core.</summary>
+/// <summary>
+/// Implements the <c>Schedules</c> gRPC service for recurring jobs. Each method validates the request, converts it to a command, and sends
+/// the command to the state core.
+/// </summary>
 internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBase
 {
     public const string NothingDeleted = "No schedule has this name, so nothing was deleted.";
@@ -74,7 +77,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         }
         catch (RpcException refusal) when (ForgetsDeletedSchedules && ApiErrors.CodeOf(refusal) == "SCHEDULE_NOT_FOUND")
         {
-            // Deleting a schedule twice succeeds, however long ago the first time was.
+            // Deleting a schedule twice succeeds, even if the record of the first deletion has been purged.
             return new Schedule { Name = command.Name, Warnings = { NothingDeleted } };
         }
     }

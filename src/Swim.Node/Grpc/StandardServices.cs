@@ -10,14 +10,16 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>What generic tools ask of any gRPC server: its health, and by reflection the services meant for clients.</summary>
+/// <summary>
+/// Adds the standard gRPC services that generic tools expect: health checks, and server reflection for the services that clients use.
+/// </summary>
 internal static class StandardServices
 {
-    // Those of the API share one status, since none of them works without the others.
+    // The API's services share one health status, because none of them works without the others.
     private static readonly string[] Named =
         ["swim.v1.Workflows", "swim.v1.Cluster", "swim.v1.Workers", "swim.v1.Schedules", "swim.v1.Namespaces"];
 
-    // Not the service between nodes.
+    // The service that nodes use among themselves is deliberately left out.
     private static FileDescriptor[] Shown =>
     [
         WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor, HealthReflection.Descriptor,
@@ -25,7 +27,7 @@ internal static class StandardServices
         global::Grpc.Reflection.V1.ReflectionReflection.Descriptor, global::Grpc.Reflection.V1Alpha.ReflectionReflection.Descriptor,
     ];
 
-    /// <summary>Has them; needs a <see cref="Readiness"/>.</summary>
+    /// <summary>Registers the services. A <see cref="Readiness"/> must be registered too.</summary>
     public static void Add(IServiceCollection services)
     {
         services.AddGrpcHealthChecks(static health => Array.ForEach(Named, name => health.Services.Map(name, static _ => true))).AddCheck<Readiness>("ready");
@@ -35,7 +37,7 @@ internal static class StandardServices
         services.AddGrpcReflection();
     }
 
-    /// <summary>Serves them.</summary>
+    /// <summary>Maps the services' endpoints.</summary>
     public static void Map(IEndpointRouteBuilder web)
     {
         web.MapGrpcHealthChecksService();
@@ -43,6 +45,6 @@ internal static class StandardServices
         web.MapGrpcReflectionService();
     }
 
-    /// <summary>All names that have a status of their own; the empty one is the node.</summary>
+    /// <summary>All service names that have a health status. The empty name stands for the whole node.</summary>
     public static IEnumerable<string> WithHealth => Named.Prepend("");
 }

@@ -7,12 +7,12 @@ using Swim.V1;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates the pages of a run's steps.</summary>
+/// <summary>Converts the request and response of <c>ListSteps</c>, which pages through the steps of a workflow method's run.</summary>
 internal static class StepMapping
 {
     private const int PageSizeDefault = 100;
 
-    /// <summary>Throws INVALID_ARGUMENT with the field that is wrong.</summary>
+    /// <summary>Creates the core's command for a request. Throws INVALID_ARGUMENT with the name of the invalid field.</summary>
     public static ListStepsCommand FromProto(ListStepsRequest request, string @namespace, WorkflowId id) => request switch
     {
         { PageSize: < 0 or > ListStepsCommand.LimitMax } => throw ApiErrors.Invalid(
@@ -27,7 +27,7 @@ internal static class StepMapping
         _ => throw ApiErrors.Invalid("step names one step, so it cannot be combined with from, open or failed."),
     };
 
-    /// <summary>Throws NOT_FOUND if the request names a step that the run has not made.</summary>
+    /// <summary>Converts a page of steps. Throws NOT_FOUND if the request names a step that the run hasn't reached.</summary>
     public static ListStepsResponse ToProto(StepPage page, ListStepsRequest request)
     {
         if (request.Step > page.StepCount)

@@ -8,27 +8,30 @@ using Task = Swim.V1.Task;
 namespace Swim.Node.Grpc;
 
 /// <summary>
-/// Cuts what a workflow shows into messages that any client takes: 4 MiB is the most of those that were not told otherwise. A task whose dependencies alone are
-/// too long goes on in the next message.
+/// Splits a large workflow into messages below 4 MiB, the default limit of gRPC clients. It serves both the pages of <c>GetWorkflow</c> and
+/// the events of <c>WatchWorkflow</c>. If a task's dependency list alone is too long, the list continues in the next message.
 /// </summary>
 internal static class TaskPages
 {
-    /// <summary>The largest message made here.</summary>
+    /// <summary>The maximum size of a message: 3.75 MiB.</summary>
     public const int BytesMax = 15 << 18;
 
-    // What an owner shows in a few dozen milliseconds.
+    // An owner can produce this many tasks in a few dozen milliseconds.
     private const int TasksMax = 10_000;
 
     private const int MergesBytesMax = 1 << 20;
 
-    // Of a task within the list: its tag and its length.
+    // The protobuf tag and length that precede each task in the list.
     private const int FrameBytes = 6;
 
-    /// <summary>The tasks that an owner is asked for, for that page.</summary>
+    /// <summary>Returns the range of tasks to request from an owner for a page.</summary>
     public static (int From, int Count) RangeOf(int most, string token) =>
         (PlaceOf(token).Task, most is 0 or > TasksMax ? TasksMax : most);
 
-    /// <summary>The page that begins at <paramref name="token"/>, with at most <paramref name="most"/> tasks; 0: as many as fit.</summary>
+    /// <summary>
+    /// Reduces a workflow to the page that starts at <paramref name="token"/>. A task limit of 0 means as many tasks as fit. If the owner
+    /// returned only a range of the tasks, <paramref name="part"/> has the index of the first one and the total count.
+    /// </summary>
     public static Workflow PageOf(Workflow workflow, int most, string token, (int From, int Total)? part = null)
     {
         var isWhole = token.Length == 0 && part is null && most >= workflow.Tasks.Count;
@@ -44,7 +47,7 @@ internal static class TaskPages
         return workflow;
     }
 
-    /// <summary>An event as one message or several; the last one has its token.</summary>
+    /// <summary>Returns a watch event as one or more messages. Only the last message has the resume token.</summary>
     public static IEnumerable<WatchWorkflowResponse> PartsOf(WatchWorkflowResponse news)
     {
         if (news.CalculateSize() <= BytesMax)
@@ -54,7 +57,7 @@ internal static class TaskPages
         }
 
         var all = TasksOf(news);
-        // Its own copy: the feed compares what comes with what it has told.
+        // Work on a copy, because the `WatchFeed` compares later updates with the message that it has returned.
         var part = news.Clone();
         TasksOf(part).Clear();
         Shorten(part.Snapshot?.Merges ?? part.Delta?.Merges);
@@ -70,7 +73,7 @@ internal static class TaskPages
 
     private static RepeatedField<Task> TasksOf(WatchWorkflowResponse news) => news.Snapshot?.Tasks ?? news.Delta.Tasks;
 
-    // Takes what fits, and says where the next message begins.
+    // Adds as many tasks as fit, and returns the position at which the next message starts.
     private static Place Fill(RepeatedField<Task> page, IReadOnlyList<Task> all, Place next, int most, int left)
     {
         while (next.Task < all.Count && page.Count < most)
@@ -78,7 +81,7 @@ internal static class TaskPages
             var task = next.Dependency == 0 ? all[next.Task] : RestOf(all[next.Task], next.Dependency);
             var size = task.CalculateSize() + FrameBytes;
             if (size > left && size > BytesMax / 2 && task.DependsOn.Count > 1) return Cut(page, task, next, left);
-            // One that would not even fit into a message of its own goes there all the same.
+            // A task that wouldn't fit even in an empty message is sent in its own message anyway.
             if (size > left && (page.Count > 0 || left < BytesMax / 2)) return next;
 
             page.Add(task);
@@ -96,7 +99,7 @@ internal static class TaskPages
         left -= part.CalculateSize() + FrameBytes;
         var taken = task.DependsOn.TakeWhile(dependency => (left -= CodedOutputStream.ComputeStringSize(dependency) + 1) >= 0).ToList();
         if (taken.Count == 0 && page.Count > 0) return next;
-        // Nothing of it would fit into any message: then one that is too large, and not the same page for ever.
+        // If not even one dependency fits in an empty message, send an oversized message instead of returning the same page forever.
         if (taken.Count == 0) taken.Add(task.DependsOn[0]);
         part.DependsOn.AddRange(taken);
         page.Add(part);
@@ -110,7 +113,7 @@ internal static class TaskPages
         return rest;
     }
 
-    // How many there are of each stays in its counts.
+    // Drops entries until the merge report fits. Its counts still show the true totals.
     private static void Shorten(MergeReport? merges)
     {
         while (merges?.CalculateSize() > MergesBytesMax)
@@ -135,5 +138,6 @@ internal static class TaskPages
             : throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
     }
 
+    /// <summary>A position in a workflow: the index of a task, and the number of its dependencies that have already been sent.</summary>
     private readonly record struct Place(int Task, int Dependency);
 }

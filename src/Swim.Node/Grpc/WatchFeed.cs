@@ -9,34 +9,35 @@ using Swim.V1;
 namespace Swim.Node.Grpc;
 
 /// <summary>
-/// What one follower of one workflow is told: a snapshot, then deltas, each with a token that names all it has been told, so that it
-/// can go on at any node. Never goes back: an owner that lags behind what was told is not believed until it has caught up.
+/// Produces the events for one client that watches one workflow: a snapshot first, and then deltas. Each event has a resume token, a hash
+/// of the state that the client then knows, so the client can continue at any node. The feed never goes backward: it ignores a lagging
+/// owner's view until that owner has caught up.
 /// </summary>
 internal sealed class WatchFeed
 {
     private readonly ViewHasher _hasher = new();
     private Workflow? _told;
 
-    /// <summary>Begins, or goes on from a token. Throws INVALID_ARGUMENT for bytes that are no token.</summary>
+    /// <summary>Starts a new feed, or resumes from a token. Throws INVALID_ARGUMENT if the token is malformed.</summary>
     public WatchFeed(ByteString token)
     {
         if (token.Length is not (0 or sizeof(ulong))) throw ApiErrors.Invalid("resume_token is not valid. Leave it empty to start with a snapshot.");
         if (token.Length > 0) Known = BinaryPrimitives.ReadUInt64BigEndian(token.Span);
     }
 
-    /// <summary>The <see cref="ViewFingerprint.Fingerprint"/> of what was told last; 0 before anything was.</summary>
+    /// <summary>The <see cref="ViewFingerprint.Fingerprint"/> of the state that the client knows, or 0 if it knows nothing yet.</summary>
     public ulong Known { get; private set; }
 
-    /// <summary>What was told last; null until something was told through this node.</summary>
+    /// <summary>The view that was last sent, or null if this node has sent none.</summary>
     public WorkflowView? Seen { get; private set; }
 
-    /// <summary>True once the follower knows the end.</summary>
+    /// <summary>True once the client knows that the workflow has finished.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>True when the last view was older than what was told.</summary>
+    /// <summary>True if the last view was older than the state that the client already knows.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>The event that <paramref name="view"/> makes; null when there is nothing new in it.</summary>
+    /// <summary>Returns the event for <paramref name="view"/>, or null if the view has nothing new.</summary>
     public WatchWorkflowResponse? Next(WorkflowView view)
     {
         var hash = _hasher.Of(view);
@@ -72,8 +73,9 @@ internal sealed class WatchFeed
         return new WatchWorkflowResponse { Delta = delta };
     }
 
-    // By generation, then attempt, then how far it got; of two ends without success neither is older. SKIPPED says nothing of its own:
-    // it follows from other tasks, and is undone with them.
+    // Tasks are compared by generation first. Within a generation, success ranks above failure and cancellation, which rank equally.
+    // Unfinished states rank lowest, by attempt and then by state. A skipped task isn't compared, because that state is derived from other
+    // tasks and can be reverted with them.
     private static bool IsOlder(V1.Task one, V1.Task other) => one.Generation != other.Generation
         ? one.Generation < other.Generation
         : !IsSkipped(one) && !IsSkipped(other) && Progress(one).CompareTo(Progress(other)) < 0;

@@ -13,10 +13,13 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Between the messages of <c>Workers.Connect</c> and those of the core. A value beyond a limit fails its own attempt.</summary>
+/// <summary>
+/// Converts between the messages of the <c>Workers.Connect</c> stream and the core's types. If a worker sends a value that exceeds a limit,
+/// only the affected attempt fails.
+/// </summary>
 internal static class WorkerMapping
 {
-    // Of tokens and texts; the core cuts texts exactly.
+    // These limits only bound the memory of tokens and strings. The core truncates strings to their exact limits.
     private const int TokenLengthMax = 1_024;
     private const int TextLengthMax = LogEntry.TextBytesMax + 1;
 
@@ -27,7 +30,7 @@ internal static class WorkerMapping
             TotalSlots = hello.TotalSlots,
         };
 
-    /// <summary>Null for what a later version may add.</summary>
+    /// <summary>Converts a worker's message. Returns null for an unknown message, which a later version may have added.</summary>
     public static WorkerInput? FromProto(V1.WorkerMessage message)
     {
         var token = TokenOf(message.Token);
@@ -105,7 +108,7 @@ internal static class WorkerMapping
         return assignment;
     }
 
-    // A long name is not repeated for each task.
+    // An overlong pool name is replaced with an empty string in the tasks' names, so that it isn't copied for each task.
     private static ServedPool FromProto(V1.WorkerPool pool) =>
         new(pool.Name, pool.Slots, [.. pool.Tasks.Take(HelloRules.HandlersMax + 1).Select(
         task => new HandlerOffer(
@@ -153,7 +156,7 @@ internal static class WorkerMapping
     private static int MillionthsOf(double fraction) =>
         double.IsNaN(fraction) ? 0 : (int)Math.Round(Math.Clamp(fraction, 0, 1) * TaskProgress.Whole);
 
-    // What is out of range stays so.
+    // Clamps a value to just outside the valid range, so that the conversion can't overflow and validation still rejects it.
     private static TimeSpan TimeOf(long ms) =>
         TimeSpan.FromMilliseconds(Math.Clamp(ms, -1, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds + 1));
 

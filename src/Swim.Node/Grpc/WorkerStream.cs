@@ -7,12 +7,15 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates the messages of one worker after its hello. Journals are read beside the stream, which never waits.</summary>
+/// <summary>
+/// Translates the messages of one connected worker after its initial hello message. Requests for the journal of a workflow method are
+/// served in the background, so that they never block the stream.
+/// </summary>
 internal sealed class WorkerStream : IAsyncDisposable
 {
     private const int JournalReaders = 4;
 
-    // Reads may still be queued for attempts that have ended.
+    // Extra capacity in the queue, because reads may still be queued for attempts that have finished.
     private const int ReadsSpare = 1_024;
     private const int FewCommands = 16;
 
@@ -54,7 +57,8 @@ internal sealed class WorkerStream : IAsyncDisposable
                     break;
                 case { Decided: { } answer }:
                     var checking = CheckAsync(token, answer);
-                    // The worker's own heartbeats wait behind its answer.
+                    // The worker's heartbeats are stuck behind its decision while that is validated, so this loop generates heartbeats on
+                    // the worker's behalf.
                     while (!await EndsSoonAsync(checking).ConfigureAwait(false)) yield return new WorkerHeartbeat();
                     yield return await checking.ConfigureAwait(false);
                     break;
@@ -110,7 +114,7 @@ internal sealed class WorkerStream : IAsyncDisposable
         }
         finally
         {
-            // A page that cannot be sent ends the stream, or the worker would wait for it in vain.
+            // Close the stream if a page can't be sent. Otherwise, the worker would wait for that page forever.
             await _over.CancelAsync().ConfigureAwait(false);
         }
     }

@@ -7,10 +7,13 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The API's workers: checks and translates, for workers outside and for the handlers in this process alike.</summary>
+/// <summary>
+/// Implements the <c>Workers</c> gRPC service, through which workers connect to receive tasks, and operators list workers and pause pools.
+/// The same code serves external workers and the handlers in this process.
+/// </summary>
 internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
 {
-    /// <summary>Room for the largest output, however its JSON is escaped.</summary>
+    /// <summary>This is enough for the largest output, however its JSON is escaped.</summary>
     public const int MessageBytesMax = 8 << 20;
 
     private const int FaultsShownMax = 5;
@@ -51,6 +54,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
     {
         var call = ApiCall.Of(context);
         call?.RequireUserUnless(request.Local);
+
+        // A node that forwards this call has already checked the user's access to the namespace.
         var space = call?.Peer is null ? RequestText.NamespaceOf(request.Namespace, context) : request.Namespace;
         return request.Local
             ? Task.FromResult(new V1.ListDeclarationsResponse { Schedules = { node.Declarations.In(space) } })
@@ -60,7 +65,7 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
     public override Task<V1.GetJournalResponse> GetJournal(V1.GetJournalRequest request, ServerCallContext context) =>
         JournalExport.ReadAsync(new CoreCalls(node), request, context);
 
-    /// <summary>Serves one connection of a worker in this process, and gives why it ended.</summary>
+    /// <summary>Serves the connection of a worker in this process, and returns the reason why the connection ended.</summary>
     public async Task<string> ServeInProcessAsync(
         IAsyncEnumerable<V1.WorkerMessage> incoming, Action<V1.NodeMessage> onMessage, CancellationToken cancel)
     {
@@ -81,7 +86,7 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         }
     }
 
-    /// <summary>Serves one connection. Throws <see cref="RpcException"/> unless the worker itself has ended it.</summary>
+    /// <summary>Serves one worker connection. Throws <see cref="RpcException"/> unless the worker closed the connection itself.</summary>
     public async Task ServeAsync(
         IAsyncEnumerable<V1.WorkerMessage> incoming, Func<V1.NodeMessage, CancellationToken, Task> write,
         bool isInProcess,

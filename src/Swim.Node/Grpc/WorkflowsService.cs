@@ -19,7 +19,10 @@ using static Swim.Node.Serving.RequestText;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>The API's workflows: checks and translates, then asks the state core.</summary>
+/// <summary>
+/// Implements the <c>Workflows</c> gRPC service. Each method validates the request, converts it to a command, sends the command to the
+/// state core, and converts the reply. HTTP requests and in-process calls use the same methods.
+/// </summary>
 internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBase
 {
     private const int WaitMsMax = 30_000;
@@ -38,7 +41,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         var answer = await SubmitAsync(request, context).ConfigureAwait(false);
         var id = IdOf(answer.WorkflowId);
-        // The wait may be long, and must keep no other large request out. A request that is counted belongs to this call alone.
+        // The wait may be long, and must not keep other large requests out, so release the request's memory. It is safe to clear the
+        // request, because a request that came over the network belongs to this call alone.
         if (HttpCall.FeatureOf<Transfer>(context) is { } counted)
         {
             request.Document = "";
@@ -74,6 +78,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             ? DrawCallAndStoreAsync(command, terms, context)
             : StoreAsync(command, context);
         var reply = await stored.ConfigureAwait(false);
+
+        // With the Replace policy, the reply has a different content hash if a newer call with the same key has already won.
         var wasOvertaken = terms?.Policy == KeyPolicy.Replace && reply.Id.Content != id.Content;
         return new SubmitWorkflowResponse
         {
@@ -102,7 +108,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         CheckWait(request.WaitMs);
         if (request.PageSize < 0) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 or more, or 0 for all tasks in one answer.");
-        // Who reads on has waited already.
+        // Only the request for the first page waits.
         var wait = TimeSpan.FromMilliseconds(request.PageToken.Length == 0 ? request.WaitMs : 0);
         Check("task_id", request.TaskId);
         var command = new GetCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), wait)
@@ -239,7 +245,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             {
                 foreach (var part in request.InParts ? TaskPages.PartsOf(news) : [news]) await responseStream.WriteAsync(part).ConfigureAwait(false);
             }
-            // A follower that goes on where nothing is new sees by the headers that it is served; the next event may be far away.
+            // A client that resumes with nothing new may not get an event for a long time. The headers tell it that the call has been
+            // accepted.
             else if (!isOpen) await context.WriteResponseHeadersAsync([]).ConfigureAwait(false);
             if (feed.HasEnded) return;
             if (feed.IsBehind) await System.Threading.Tasks.Task.Delay(BehindPause, context.CancellationToken).ConfigureAwait(false);
@@ -279,7 +286,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             MaySkipRuns = request is { CallerFollows: true, EventIdIsNew: true } or { EventId.Length: 0 },
         };
 
-        // Escapes and whitespace can make a request large although its payload is small. It must not keep uploads out while it waits.
+        // Escapes and whitespace can make a request large although its payload is small. Release its memory, so that it doesn't block other
+        // uploads while it waits for the reply.
         if (command.IsRequest && HttpCall.FeatureOf<Transfer>(context) is { } counted)
         {
             request.PayloadJson = "";
@@ -377,7 +385,9 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         if (waitMs is < 0 or > WaitMsMax) throw ApiErrors.Invalid($"wait_ms {waitMs} is out of range: give 0 to {WaitMsMax}.");
     }
 
-    // Asked only now, or it might overtake a submission that waits for a language level. Whatever happens, the workflow is stored.
+    // Waits for a submitted workflow to finish. This starts only after the submission's reply, because the query could otherwise overtake a
+    // submission that is waiting for the cluster's language level to be raised. The workflow is already stored, so an error, a timeout or
+    // an oversized result just returns null.
     private async Task<Workflow?> EndOfAsync(string @namespace, WorkflowId id, int waitMs, ServerCallContext context)
     {
         var wait = TimeSpan.FromMilliseconds(waitMs);
@@ -401,6 +411,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         return ResponseOf(await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false));
     }
 
+    /// <summary>Sends an operator's command, such as a retry or a pause, to the newest run of a workflow.</summary>
     private Task<Operated> OperateAsync(OperateCommand command, string requestId, string reason, ServerCallContext context)
     {
         Check("request_id", requestId);
@@ -419,7 +430,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             $"The payload has {payload.Length} bytes; the limit is {SignalCommand.PayloadBytesMax}. Pass large data by reference.");
     }
 
-    // As W3C Trace Context says: a parent that is malformed is none, and a state that is too long is dropped.
+    // As W3C Trace Context specifies, a malformed parent is ignored, and a state that is too long is dropped.
     private static string TraceOf(ServerCallContext context)
     {
         var (parent, state) = HttpCall.TraceOf(context);

@@ -2,8 +2,12 @@ using Swim.Client.Buffers;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>The room that one call has among the <see cref="LargeAnswers"/>. Thread-safe.</summary>
+/// <summary>
+/// Holds the memory that one call has reserved from the <see cref="LargeAnswers"/> until its response has been sent. This class is
+/// thread-safe.
+/// </summary>
 internal sealed class AnswerLease : BufferLease
 {
+    /// <summary>True if this lease holds memory while other calls are waiting for some.</summary>
     public bool BlocksOthers => Current is { Quota.HasWaiters: true };
 }

@@ -5,14 +5,15 @@ using Swim.Node.Observability;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Who may be connected to one port. A connection has to begin to speak, and takes no place from anybody until it does: of those that are silent the
-/// oldest ends where a new one comes and there are too many.
+/// Connection middleware that limits the connections to one TCP port. A new connection doesn't count toward the limit until it has sent its
+/// first bytes, so silent connections can't lock out real clients. A silent connection is closed after a timeout, or earlier if it is the
+/// oldest of too many.
 /// </summary>
-/// <param name="counters">Count who was turned away.</param>
-/// <param name="firstBytes">So many bytes are the beginning of speech.</param>
+/// <param name="counters">The counters for rejected and closed connections.</param>
+/// <param name="firstBytes">The number of bytes that a client must send before its connection counts.</param>
 internal sealed class ConnectionPlaces(Counters counters, int firstBytes)
 {
-    /// <summary>Connections that have not begun to speak.</summary>
+    /// <summary>The maximum number of connections that haven't sent their first bytes.</summary>
     public const int SilentMax = 1_024;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
@@ -20,10 +21,10 @@ internal sealed class ConnectionPlaces(Counters counters, int firstBytes)
     private readonly LinkedList<ConnectionContext> _silent = [];
     private readonly PlaceShares _shares = new();
 
-    /// <summary>True while nobody new is let in.</summary>
+    /// <summary>True while new connections are rejected.</summary>
     public bool IsFull => _shares.IsFull;
 
-    /// <summary>Serves a connection to its end, or ends it here.</summary>
+    /// <summary>Passes a connection to the next middleware, or closes it if it stays silent or there is no capacity.</summary>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         if (!await BeginsToSpeakAsync(connection).ConfigureAwait(false)) return;
@@ -38,7 +39,7 @@ internal sealed class ConnectionPlaces(Counters counters, int firstBytes)
         await next(connection).ConfigureAwait(false);
     }
 
-    /// <summary>Keeps the place of a connection while it has a call.</summary>
+    /// <summary>Request middleware that marks a connection as busy during a call, so that the connection isn't closed as idle.</summary>
     public static async Task KeepPlaceAsync(HttpContext context, RequestDelegate next)
     {
         var place = context.Features.Get<PlaceShares.Place>();
@@ -68,13 +69,13 @@ internal sealed class ConnectionPlaces(Counters counters, int firstBytes)
         }
         catch (IOException)
         {
-            // It broke off.
+            // The client has disconnected.
         }
 
         return TryEndWait(place) && hasBegun;
     }
 
-    // They stay to be read by the server.
+    // The bytes aren't consumed, so the server can still read them.
     private async Task<bool> ReadsFirstBytesAsync(ConnectionContext connection, CancellationToken late)
     {
         var input = connection.Transport.Input;
@@ -102,7 +103,7 @@ internal sealed class ConnectionPlaces(Counters counters, int firstBytes)
         }
     }
 
-    // False for one that had to make room.
+    // Returns false if the connection was evicted in favor of a newer one.
     private bool TryEndWait(LinkedListNode<ConnectionContext> place)
     {
         lock (_lock)

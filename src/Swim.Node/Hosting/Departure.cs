@@ -5,15 +5,25 @@ using Swim.Node.Observability;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Takes this node out of its cluster: has it own nothing, waits until others know that, have what it held, and nothing runs here, says farewell, and
-/// ends the node. Outlives the call that began it. Safe to use from several threads.
+/// Removes this node from its cluster gracefully, for <c>swim leave</c> or for the shutdown of an ephemeral node. The process continues
+/// after the call that started it has returned. This class is thread-safe.
 /// </summary>
+/// <remarks>
+/// The steps are:
+/// <list type="number">
+/// <item>Announce that this node is leaving, so that it owns no buckets and gets no new tasks.</item>
+/// <item>Wait until another member knows that, the new owners have all its data, and no tasks are running.</item>
+/// <item>Tell the members that this node has left.</item>
+/// <item>Stop the node.</item>
+/// </list>
+/// </remarks>
 internal sealed class Departure(
     StateLoop state, MembershipLoop membership, EphemeralLog log, TimeProvider clock, Func<Task> end, CancellationToken stopping)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
 
-    // Whoever asked may be between two calls, and is still to hear the answer.
+    // The caller that requested the leave polls, and may be between two calls. The node waits for its next call, and then for the response
+    // to be sent.
     private static readonly TimeSpan AskTime = TimeSpan.FromSeconds(5), AnswerTime = TimeSpan.FromMilliseconds(300);
     private readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
@@ -21,10 +31,10 @@ internal sealed class Departure(
     private bool _isWanted;
     private bool _isEnding;
 
-    /// <summary>True once the node holds nothing and has said farewell.</summary>
+    /// <summary>True once the node has handed over all its data and has told the members that it has left.</summary>
     public bool HasLeft { get; private set; }
 
-    /// <summary>Begins to leave, or stays after all. Too late to stay once <see cref="HasLeft"/>.</summary>
+    /// <summary>Starts or cancels leaving. It is too late to cancel once <see cref="HasLeft"/> is true.</summary>
     public void Want(bool leave)
     {
         lock (_lock)
@@ -39,12 +49,13 @@ internal sealed class Departure(
         _ = membership.Faults.TryAsync("Leaving the cluster", WatchAsync);
     }
 
-    /// <summary>Somebody is being told that the node has left.</summary>
+    /// <summary>Records that a caller is being told that the node has left, so the node can stop.</summary>
     public void OnTold() => _told.TrySetResult();
 
     /// <summary>
-    /// For an ephemeral node that is about to stop: leaves, and after <paramref name="time"/> says farewell whatever it still holds, so
-    /// that no dead member remains. The last member says what is lost. The caller stops the node.
+    /// Leaves the cluster during the shutdown of an ephemeral node. After <paramref name="time"/>, the node leaves even if it still has
+    /// data, so that it doesn't remain as a dead member. The last member logs how many jobs are lost. The caller must stop the node
+    /// afterward.
     /// </summary>
     public async Task LeaveAtEndAsync(TimeSpan time, CancellationToken cancel)
     {
@@ -60,17 +71,18 @@ internal sealed class Departure(
             _isWanted = true;
         }
 
-        // One that has not joined holds nothing.
+        // A node that hasn't joined has no data to hand over.
         if (membership.IsReady && !HasLeft) await HandOverAsync(time, cancel).ConfigureAwait(false);
         if (!HasLeft) membership.Leave();
         if (!HasLeft && !membership.Members.Members.Values.Any(KeepsData)) await TellOfLossAsync().ConfigureAwait(false);
         await Task.Delay(AnswerTime, CancellationToken.None).ConfigureAwait(false);
     }
 
+    /// <summary>Returns true if a member's data will survive: it has a persistent disk, or it is up and isn't leaving.</summary>
     private static bool KeepsData(MemberRecord member) => member.State != MemberState.Left
         && (!member.Meta.IsEphemeral || (member.State != MemberState.Dead && !member.Meta.IsLeaving));
 
-    // A loop that stands still never answers, and the stop must not wait for it for long.
+    // A stalled state loop never responds, so the wait has a timeout.
     private async Task TellOfLossAsync()
     {
         if (!membership.IsReady) return;
@@ -79,7 +91,7 @@ internal sealed class Departure(
         if (look is { IsCompletedSuccessfully: true, Result.WorkflowsRunning: > 0 and var open }) log.JobsLost(open);
     }
 
-    // It also waits where all others leave or are dead: the platform may be starting their successors.
+    // This waits even if all other members are leaving or dead, because the platform may be starting their replacements.
     private async Task HandOverAsync(TimeSpan time, CancellationToken cancel)
     {
         log.Leaves((long)Math.Max(0, time.TotalSeconds));
@@ -100,7 +112,7 @@ internal sealed class Departure(
         TimeSpan Left() => new(Math.Max(0, (time - Stopwatch.GetElapsedTime(begun)).Ticks));
     }
 
-    // A loop that stands still never answers, and the farewell must not wait for it.
+    // A stalled state loop never responds, and must not keep the node from leaving, so the wait has a timeout.
     private async Task<string> WhatIsLeftAsync()
     {
         var look = state.LookAsync();
@@ -123,12 +135,12 @@ internal sealed class Departure(
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // The node stops for another reason; started again it is a member as before.
+            // The node is stopping for another reason. After a restart, it is a normal member again.
             return;
         }
         catch
         {
-            // Whoever asks again begins a new watch.
+            // Let the next request to leave start over.
             lock (_lock) _isWatching = false;
             throw;
         }
@@ -136,11 +148,11 @@ internal sealed class Departure(
         if (HasLeft) await end().ConfigureAwait(false);
     }
 
-    // True when there is nothing to wait for any more.
+    // Returns true if there is nothing more to wait for, because the node has left or leaving was cancelled.
     private async Task<bool> TryLeaveAsync()
     {
         var look = await state.LookAsync().WaitAsync(stopping).ConfigureAwait(false);
-        // One whose leaving nobody has heard of would be taken for dead, and keep its place for ever.
+        // If no other member knew that this node is leaving, the cluster would consider it dead, and keep it on the ring forever.
         var isHeard = await membership.IsHeardAsync().WaitAsync(stopping).ConfigureAwait(false);
         lock (_lock)
         {

@@ -4,12 +4,16 @@ using Swim.Node.Observability;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>Has the state core remove the members that membership finds dropped. What is refused now is asked for again.</summary>
+/// <summary>
+/// Removes dead ephemeral members that their platform no longer lists, by sending a command to the state core. The membership core keeps
+/// reporting such a member until it is removed, so a rejected command is retried.
+/// </summary>
 internal sealed class DroppedRemover(StateLoop state, NodeLog log, CancellationToken stopping)
 {
     public void OnDropped(RemoveDropped member) => _ = log.Faults.TryAsync("Removing a dropped member", () => RemoveAsync(member));
 
-    // Forced: the dead may be most of the members, and membership has counted by the platform's list instead.
+    // The removal is forced, because most members may be dead. The membership core has already checked the majority against the platform's
+    // list of instances instead.
     private async Task RemoveAsync(RemoveDropped member)
     {
         try
@@ -19,7 +23,7 @@ internal sealed class DroppedRemover(StateLoop state, NodeLog log, CancellationT
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // Another member removes it.
+            // This node is stopping, and another member will do the removal.
         }
     }
 }

@@ -1,8 +1,8 @@
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Gives free memory back before a small heap reaches its limit. The runtime counts free regions of small objects against that limit, and
-/// can then refuse a large array although most of the heap is empty. Design: docs/internals/state.md.
+/// Runs a compacting garbage collection before a small heap reaches its limit. The runtime counts free regions for small objects toward
+/// that limit, and can then fail to allocate a large array although most of the heap is empty. See docs/internals/state.md.
 /// </summary>
 internal sealed class HeapTrimmer
 {
@@ -14,7 +14,7 @@ internal sealed class HeapTrimmer
     private long _checkAtAllocatedBytes;
     private long _committedAfterTrim;
 
-    /// <summary>Collects if the heap is close to its limit. It is cheap enough for every turn.</summary>
+    /// <summary>Collects garbage if the heap is close to its limit. The check is cheap enough to run after every batch of inputs.</summary>
     public void TrimIfNeeded(bool isInApplication, long heldBytes)
     {
         if (_isDisabled || _limit > LimitMax || GC.GetTotalAllocatedBytes() < _checkAtAllocatedBytes) return;
@@ -27,7 +27,7 @@ internal sealed class HeapTrimmer
         var last = GC.GetGCMemoryInfo();
         var grownBytes = Math.Max(0, GC.GetTotalMemory(forceFullCollection: false) - last.HeapSizeBytes + last.FragmentedBytes);
         _committedAfterTrim = Math.Min(_committedAfterTrim, last.TotalCommittedBytes);
-        // Where the last trim freed little, the next waits until half of the remaining room is used.
+        // If the last trim freed little, the next one waits until half of the remaining space is used.
         var threshold = Math.Max(_limit / 4 * 3, (_committedAfterTrim + _limit) / 2);
         if (last.TotalCommittedBytes + grownBytes < threshold) return;
 

@@ -6,7 +6,10 @@ using Swim.Node.Observability;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>Tells the core when the history has nearly filled the disk. Only on the state loop.</summary>
+/// <summary>
+/// Checks the free disk space once a second, and tells the core when history files have nearly filled the disk, so that it rejects new
+/// workflows. Only the state loop uses this class.
+/// </summary>
 internal sealed class HistoryWatch(ReplicaCore replica, NodeOptions options, HistoryLog log)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);

@@ -9,27 +9,32 @@ using Swim.Node.Disk;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>What the data directory says of a node: its id, how often it started, whom it knew.</summary>
+/// <summary>
+/// A node's persistent identity, as stored in its data directory: its ID, its epoch (which increases with each start), and the members that
+/// it knew when it last ran. <c>WasMember</c> is true if it knew any other member.
+/// </summary>
 internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnlyList<MemberRecord> Known)
 {
     private const string IdentityFile = "identity";
     private const string KnownFile = "members";
     private const int Bytes = 16;
 
-    /// <summary>The files of a data directory that are not the log's.</summary>
+    /// <summary>The files in a data directory that don't belong to the write-ahead log.</summary>
     public static IReadOnlyCollection<string> Files { get; } =
         [IdentityFile, KnownFile, Stalls.Incidents.FileName, DirectoryFence.OwnerFile, "lock", "address", .. new SecurityFiles("").Names];
 
-    /// <summary>True for the name of a file that <see cref="Open"/> writes.</summary>
+    /// <summary>Returns true for the name of a file that <see cref="Open"/> writes.</summary>
     public static bool IsItsFile(string name) => name == IdentityFile || name == AtomicFile.TemporaryOf(IdentityFile);
 
-    /// <summary>True if the file was missing or cut, and the ID was taken from the log.</summary>
+    /// <summary>True if the identity file was missing or truncated, and the ID was recovered from the log.</summary>
     public bool IsRecovered { get; private init; }
 
-    /// <summary>The orderly stops that were saved with the members.</summary>
+    /// <summary>The epochs in which members stopped gracefully, as saved with the member list.</summary>
     public StoppedEpochs StoppedEpochs { get; private init; } = StoppedEpochs.None;
 
-    /// <summary>Reads it, or makes it in an empty directory; the new epoch is durable before anything uses it.</summary>
+    /// <summary>
+    /// Reads the identity, or creates one in an empty directory. The epoch is incremented, and is durable before this method returns.
+    /// </summary>
     public static Identity Open(IDisk disk)
     {
         var saved = AtomicFile.TryRead(disk, IdentityFile);
@@ -38,7 +43,7 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
         IReadOnlyList<MemberRecord> known = [];
         var stopped = StoppedEpochs.None;
         if (AtomicFile.TryRead(disk, KnownFile) is { } bytes) KnownMembers.TryDecode(bytes, out known, out stopped);
-        // An epoch that is too low does no harm: the node adopts a higher one from the members that remember it.
+        // An epoch that is too low does no harm, because the node adopts a higher one from the members that remember it.
         var last = saved?.Length == Bytes
             ? BinaryPrimitives.ReadUInt64BigEndian(saved.AsSpan(8))
             : known.FirstOrDefault(member => member.Id == id)?.Epoch ?? 0;
@@ -50,7 +55,7 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
         };
     }
 
-    /// <summary>Makes the epoch durable; also on a disk that became full since the last time.</summary>
+    /// <summary>Saves the epoch durably. This works even if the disk has become full since the last save.</summary>
     public static void SaveEpoch(IDisk disk, NodeId id, ulong epoch)
     {
         var bytes = new byte[Bytes];
@@ -60,14 +65,14 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
         AtomicFile.Write(disk, IdentityFile, bytes, keepsRoom: true);
     }
 
-    /// <summary>Makes the member list durable.</summary>
+    /// <summary>Saves the member list durably.</summary>
     public static void SaveKnown(IDisk disk, MembersSnapshot members) => AtomicFile.Write(disk, KnownFile, KnownMembers.Encode(members));
 
-    /// <summary>True if the directory is of a node that had company.</summary>
+    /// <summary>Returns true if the directory belongs to a cluster with more than one member.</summary>
     public static bool KnowsOthers(IDisk disk) => AtomicFile.TryRead(disk, KnownFile) is { } bytes
         && KnownMembers.TryDecode(bytes, out var known) && known.Count(static member => member.State != MemberState.Left) > 1;
 
-    /// <summary>The cluster's id: from its name alone, so nobody has to make or pass one on.</summary>
+    /// <summary>Computes a cluster's ID from its name alone, so that no ID has to be generated or distributed.</summary>
     public static ulong ClusterIdOf(string cluster) => StableHash.Of(Encoding.UTF8.GetBytes(cluster));
 
     private static NodeId IdOf(byte[]? saved, NodeId? owner, bool hasLog)

@@ -8,18 +8,18 @@ using Swim.Node.Platform;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// One thread that feeds a core: inputs from a bounded queue, and timers when they are due. Everything a core touches happens
-/// here, so cores need no locks.
+/// An event loop with a dedicated thread, which drives one of the node's state machines (a core). It runs inputs from a bounded queue, and
+/// fires timers when they are due. Only this thread touches the core, so the core needs no locks. Inputs run in batches called turns.
 /// </summary>
 internal sealed class InputLoop : IDisposable
 {
     private const long InputsMsMax = 500;
 
-    // Of one turn: a flood of inputs must not keep timers and planning out.
+    // A turn is limited, so that a flood of inputs can't delay timers and planning.
     private const int TurnInputsMax = 64;
     private const long TurnMsMax = 5;
 
-    // An input that takes longer is not waited for at the end: it may never return.
+    // `Dispose` waits only this long for the current input, because the input may never return.
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
 
     private readonly long _heapLimit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
@@ -43,7 +43,7 @@ internal sealed class InputLoop : IDisposable
         _thread = new Thread(Run) { IsBackground = true, Name = name, Priority = priority };
     }
 
-    /// <summary>Inputs that wait.</summary>
+    /// <summary>The number of queued inputs.</summary>
     public int Waiting
     {
         get
@@ -52,13 +52,18 @@ internal sealed class InputLoop : IDisposable
         }
     }
 
-    /// <summary>Rises when an input or a timer begins and when it ends, so it is odd while one runs. Of any thread.</summary>
+    /// <summary>
+    /// A counter that increases when an input or a timer starts and again when it returns, so it is odd while one is running. The watchdog
+    /// reads it from another thread.
+    /// </summary>
     public long Steps => Volatile.Read(ref _steps);
 
-    /// <summary>True where it was disposed of during an input that did not return. That input must do nothing more.</summary>
+    /// <summary>
+    /// True if the loop was disposed while an input was hanging. If that input ever continues, it must have no further effects.
+    /// </summary>
     public bool IsAbandoned => _isAbandoned;
 
-    /// <summary>While true, the loop begins no further turn, as if its process were frozen.</summary>
+    /// <summary>While true, the loop starts no further turn, as if its process were frozen.</summary>
     public bool IsSuspended
     {
         get => Volatile.Read(ref _isSuspended);
@@ -72,16 +77,16 @@ internal sealed class InputLoop : IDisposable
         }
     }
 
-    /// <summary>Called when an input throws, while its stack still stands.</summary>
+    /// <summary>A callback that runs when an input throws, before the stack is unwound.</summary>
     public Action? OnThrowing { get; set; }
 
-    /// <summary>Called after a turn: some inputs that waited already, taken one after another.</summary>
+    /// <summary>A callback that runs after each turn. Without it, a turn has only one input.</summary>
     public Action<Now>? OnTurnEnded { get; init; }
 
-    /// <summary>Gives the ticks of inputs and timers.</summary>
+    /// <summary>The source of the monotonic time that is passed to inputs and timers.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>A timer that only asks for a turn. Where it is due several times, one call serves them all.</summary>
+    /// <summary>A timer whose only purpose is to trigger a turn. If it is due several times, it fires only once.</summary>
     public NodeTimer? Coalesced { get; init; }
 
     /// <summary>True if the heap is shared with an application.</summary>
@@ -89,22 +94,27 @@ internal sealed class InputLoop : IDisposable
 
     public void Start() => _thread.Start();
 
-    /// <summary>Queues an input; false when the queue is full or the loop has stopped, and then nothing happens.</summary>
+    /// <summary>Queues an input. Returns false, and drops the input, if the queue is full or the loop has stopped.</summary>
     public bool TryPost(Action<Now> input) => Post(input, _capacity);
 
-    /// <summary>Queues an input that must not be lost: one a core waits for, of which there are never more than it asked for.</summary>
+    /// <summary>
+    /// Queues an input regardless of the queue's capacity. Use this for inputs that must not be lost, such as results that the core has
+    /// requested, whose number is therefore bounded.
+    /// </summary>
     public bool Post(Action<Now> input) => Post(input, int.MaxValue);
 
-    /// <summary>Keeps the loop from taking an input until <paramref name="post"/> returns, so that its inputs can share a turn.</summary>
+    /// <summary>
+    /// Keeps the loop from taking an input until <paramref name="post"/> returns, so that the inputs that it posts can share a turn.
+    /// </summary>
     public void PostTogether(Action post)
     {
         lock (_gate) post();
     }
 
-    /// <summary>Calls back with <paramref name="timer"/> when it is due. Only from inputs of this loop.</summary>
+    /// <summary>Schedules <paramref name="timer"/>. Call this only on the loop's thread.</summary>
     public void SetTimer(NodeTimer timer, long dueTicks) => _timers.Add(timer, dueTicks);
 
-    /// <summary>Ends the thread after the input at hand, or abandons it.</summary>
+    /// <summary>Stops the thread after the current input, or abandons the thread if that input doesn't return in time.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -149,12 +159,15 @@ internal sealed class InputLoop : IDisposable
         }
     }
 
+    // This runs as an exception filter, before the stack is unwound, so that `OnThrowing` can see which workflow caused the exception. It
+    // always returns true.
     private bool TellOfThrow(Exception failure)
     {
         // A finally block can replace an OutOfMemoryException with another exception, which then comes here too.
         _wasHeapFilledByOthers |= OutOfMemory.Caused(failure) && IsHeapFilledByOthers();
 
-        // A failing disk is nobody's fault, and the directory of an abandoned loop may be another node's by now.
+        // No workflow is to blame for a failing disk or for a heap that other code has filled. The directory of an abandoned loop may
+        // belong to another node by now.
         if (failure is not DiskException && !_isAbandoned && !_wasHeapFilledByOthers)
         {
             try
@@ -163,13 +176,14 @@ internal sealed class InputLoop : IDisposable
             }
             catch (OutOfMemoryException)
             {
-                // An exception in a filter would leave the first one unhandled, and end the process.
+                // An exception in a filter would leave the original exception unhandled, and end the process.
             }
         }
 
         return true;
     }
 
+    // Returns true if the current input has allocated too little to be the cause of an OutOfMemoryException.
     private bool IsHeapFilledByOthers() => GC.GetAllocatedBytesForCurrentThread() - _allocatedBeforeStep < _heapLimit / 8
         && (IsInApplication || GC.GetTotalMemory(forceFullCollection: false) > _heapLimit / 2);
 
@@ -187,7 +201,8 @@ internal sealed class InputLoop : IDisposable
         Step();
     }
 
-    // Inputs get as much time as the timers took: one that takes longer than its period must not keep them out. False when the loop ends.
+    // Gives inputs as much time as the timers just took, so that a timer that runs longer than its period can't starve them. Returns false
+    // if the loop is stopping.
     private bool RunInputs(long timersBegan)
     {
         var now = HostClock.Read(Clock).Ticks;
@@ -227,7 +242,7 @@ internal sealed class InputLoop : IDisposable
         lock (_gate) return !_isStopping && _inputs.TryDequeue(out var input) ? input : null;
     }
 
-    // False when the loop ends; a null input when a timer is due first.
+    // Waits for an input. Returns false if the loop is stopping. The input is null if a timer becomes due first.
     private bool TryTake(out Action<Now>? input)
     {
         lock (_gate)

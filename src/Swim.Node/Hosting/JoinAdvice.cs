@@ -2,7 +2,10 @@ using Swim.Node.Configuration;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>Why a node has not joined its cluster, and what to do. The text follows a colon.</summary>
+/// <summary>
+/// Explains why a node hasn't joined its cluster, and what the operator can do. Each text starts in lowercase, because it follows a colon
+/// in a message.
+/// </summary>
 internal static class JoinAdvice
 {
     public static string For(NodeOptions options, MembershipLoop membership)

@@ -6,17 +6,18 @@ using Swim.Core.Contract.Journals;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Bounds the large answers on their way to callers. Nobody knows the size of an answer before it is made. So one that finds no room is
-/// dropped, and its call waits for that much room and reads again. Thread-safe.
+/// Limits the memory of the large replies that are on their way from the core to callers. A reply's size isn't known until it has been
+/// built. So a reply that doesn't fit is discarded, and its call waits for that much memory and then repeats the read. This class is
+/// thread-safe.
 /// </summary>
 internal sealed class LargeAnswers(MemoryShares shares)
 {
-    // About what a task has in an answer beside its output.
+    // The approximate size of a task in a reply, without its output.
     private const int TaskBytes = 128;
 
     private readonly BufferQuota _room = new(shares.OfBuffer);
 
-    /// <summary>Gives the reply where it is small or gets room, and else a <see cref="Withheld"/>.</summary>
+    /// <summary>Returns the reply if it is small or memory could be reserved for it. Otherwise, returns a <see cref="Withheld"/>.</summary>
     public Reply Admit(Reply reply, AnswerLease holder)
     {
         var bytes = BytesOf(reply);
@@ -27,7 +28,7 @@ internal sealed class LargeAnswers(MemoryShares shares)
         return reply;
     }
 
-    /// <summary>Waits until there is room for the answer.</summary>
+    /// <summary>Waits until the memory for a discarded reply has been reserved.</summary>
     public async Task WaitAsync(Withheld answer, AnswerLease holder, CancellationToken cancel) =>
         holder.Keep(await _room.ReserveAsync(answer.Weight, cancel).ConfigureAwait(false));
 
@@ -44,6 +45,6 @@ internal sealed class LargeAnswers(MemoryShares shares)
 
     private static long BytesOf(TaskView task) => TaskBytes + task.Output.Length + (task.Failure?.Message.Length ?? 0);
 
-    /// <summary>Stands for an answer that was dropped.</summary>
+    /// <summary>The placeholder for a discarded reply, with the number of bytes to reserve for it.</summary>
     internal sealed record Withheld(long Weight) : Reply;
 }

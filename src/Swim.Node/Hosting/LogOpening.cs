@@ -6,12 +6,15 @@ using Swim.Node.Observability;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>Opens a node's log at its start, gives the state loop what is in it, and reports what is damaged.</summary>
+/// <summary>Opens a node's write-ahead log at startup, replays it into the state loop, and reports any damage.</summary>
 internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, NodeLog lines, NodeMetrics metrics)
 {
     private const int FirstSegmentBytes = 2 << 20;
 
-    /// <summary>Others have what this node cannot read any more; without others it goes on only if told to.</summary>
+    /// <summary>
+    /// Opens and replays the log. Damaged data is accepted if other owners can restore it. Otherwise, the node starts only with
+    /// <c>--accept-log-damage</c>.
+    /// </summary>
     public CellLog Open(Identity identity, out RecoveryReport report)
     {
         if (identity.IsRecovered) lines.History.IdentityRecovered();
@@ -45,7 +48,7 @@ internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, 
         }
     }
 
-    // A seed may be this node itself. So seeds count only where the list of members is lost and the node is not meant to begin alone.
+    // A seed may be this node itself. So seeds count only if the member list is lost, and the node isn't configured to start alone.
     private bool HasOtherOwners(Identity identity)
     {
         if (node.Replicas == 1) return false;
@@ -53,7 +56,8 @@ internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, 
         return identity.Known.Any(member => member.Id != identity.Id && member.State != MemberState.Left);
     }
 
-    // What a life of this node held that was removed: looked at, never merged.
+    // Reads the logs that were quarantined when this node was removed from its cluster. They are only checked for data that no other node
+    // has, and are never merged.
     private void ReadAside(CellLogOptions options)
     {
         if (QuarantinedLog.Read(disk, options, state.AsideReceiver) is var unreadable and > 0) lines.AsideUnreadable(unreadable);

@@ -6,24 +6,29 @@ using Swim.Core.Replication;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>What a follower of the members is told next: all of them, or one thing that happened.</summary>
+/// <summary>An update for a client that watches the members: either the whole member list, or a single event.</summary>
 internal abstract record MemberNews;
 
-/// <summary>All members.</summary>
-/// <param name="Members">As of now.</param>
-/// <param name="Dropped">So many events since what was told last are left out: what they changed is in here.</param>
+/// <summary>An update that contains the whole member list.</summary>
+/// <param name="Members">The current members.</param>
+/// <param name="Dropped">
+/// The number of events that the subscriber has missed since its last update. The list includes their changes.
+/// </param>
 internal sealed record AllMembers(MembersSnapshot Members, long Dropped) : MemberNews;
 
-/// <summary>Something happened.</summary>
-/// <param name="What">As the core said it; null: a member changed in another way.</param>
-/// <param name="Member">Whom it is about, after it; null: nobody who is known.</param>
-/// <param name="UnixMs">When.</param>
+/// <summary>An update that describes a single event.</summary>
+/// <param name="What">The core's notice, or null if a member's record changed without one.</param>
+/// <param name="Member">The affected member after the event, or null if the event concerns no known member.</param>
+/// <param name="UnixMs">The time of the event.</param>
 internal sealed record MemberHappening(Notice? What, MemberRecord? Member, long UnixMs) : MemberNews;
 
-/// <summary>Hands on what the membership core says, in its order and without a gap, to a bounded number of followers. From any thread.</summary>
+/// <summary>
+/// Distributes membership events, in order, to a limited number of subscribers, such as <c>WatchMembers</c> calls. A subscriber that falls
+/// behind gets the whole member list again, so it misses no change. This class is thread-safe.
+/// </summary>
 internal sealed class MemberFeed
 {
-    /// <summary>So many may follow at once.</summary>
+    /// <summary>The maximum number of concurrent subscribers.</summary>
     public const int FollowersMax = 64;
 
     private readonly Lock _gate = new();
@@ -31,7 +36,7 @@ internal sealed class MemberFeed
     private MembersSnapshot _members = MembersSnapshot.Empty;
     private long _dropped;
 
-    /// <summary>How many follow.</summary>
+    /// <summary>The current number of subscribers.</summary>
     public int Followers
     {
         get
@@ -40,10 +45,10 @@ internal sealed class MemberFeed
         }
     }
 
-    /// <summary>Events that followers did not get since they lagged behind; they got all members instead.</summary>
+    /// <summary>The number of events that slow subscribers have missed. They got the whole member list instead.</summary>
     public long Dropped => Volatile.Read(ref _dropped);
 
-    /// <summary>A follower, which leaves by being disposed of; null when there are too many.</summary>
+    /// <summary>Adds a subscription, which lasts until it is disposed. Returns null if there are too many.</summary>
     public MemberFollower? Enter()
     {
         lock (_gate)
@@ -55,7 +60,9 @@ internal sealed class MemberFeed
         }
     }
 
-    /// <summary>What one input of a core led to. Never waits for a follower.</summary>
+    /// <summary>
+    /// Publishes the events among the outputs that a core produced for one input. This method never waits for a subscriber.
+    /// </summary>
     public void Take(IReadOnlyList<Output> outputs, long unixMs)
     {
         var notices = outputs.OfType<Notice>().Where(static notice => notice is not (ProbeAnswered or RoundTripMeasured or StreamPingAnswered)).ToList();
@@ -98,6 +105,7 @@ internal sealed class MemberFeed
         }
     }
 
+    // Returns the member that a notice is about, and whether the notice already reports a change of that member's record.
     private static (NodeId Subject, bool IsChange) SubjectOf(Notice notice) => notice switch
     {
         MemberJoined one => (one.Id, true),

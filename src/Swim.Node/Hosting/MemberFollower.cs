@@ -4,21 +4,23 @@ using Swim.Core.Membership;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// One follower of a <see cref="MemberFeed"/>, read by one reader. At most <see cref="WaitingMax"/> events wait for it; when more come, it gets what
-/// waits and then all members again.
+/// One subscription to a <see cref="MemberFeed"/>, for a single reader. The reader first gets the whole member list, and then events. If
+/// more than <see cref="WaitingMax"/> events are queued, later events are dropped, and the reader gets the whole list again after the
+/// queued events.
 /// </summary>
 internal sealed class MemberFollower(MemberFeed feed) : IDisposable
 {
-    /// <summary>The bound.</summary>
+    /// <summary>The maximum number of queued events.</summary>
     public const int WaitingMax = 1_024;
 
     private readonly Channel<bool> _called = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
-    // Both under the lock of the feed.
+    // The feed's lock guards the queue and `_fullList`. The latter records whether the whole list must be sent next, whether it has ever
+    // been sent, and how many events have been dropped since.
     private readonly Queue<MemberNews> _waiting = new();
     private (bool IsDue, bool HasBegun, long Dropped) _all = (true, false, 0);
 
-    /// <summary>The next news, once there is any.</summary>
+    /// <summary>Waits for the next update.</summary>
     public async Task<MemberNews> NextAsync(CancellationToken cancellation)
     {
         while (true)
@@ -31,7 +33,7 @@ internal sealed class MemberFollower(MemberFeed feed) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => feed.Leave(this);
 
-    /// <summary>Under the lock of the feed: more happened. Says how much of it is left out.</summary>
+    /// <summary>Queues events, and returns how many were dropped. The caller must hold the feed's lock.</summary>
     internal long Offer(IReadOnlyList<MemberHappening> news)
     {
         var dropped = 0L;
@@ -46,7 +48,7 @@ internal sealed class MemberFollower(MemberFeed feed) : IDisposable
         return dropped;
     }
 
-    /// <summary>Under the lock of the feed: takes the next news, where there is any.</summary>
+    /// <summary>Takes the next update, if there is one. The caller must hold the feed's lock.</summary>
     internal bool TryTake(MembersSnapshot members, out MemberNews? news)
     {
         if (_waiting.TryDequeue(out news)) return true;

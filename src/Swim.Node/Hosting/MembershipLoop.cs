@@ -14,7 +14,8 @@ using Swim.Node.Transport;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Runs the membership core on its own thread and UDP socket, so that a busy node does not look like a dead one.
+/// Hosts the <c>MembershipCore</c>, the state machine of the SWIM protocol. It passes packets, calls and timers to the core, and performs
+/// the actions that the core returns. It has its own thread and UDP socket, so that a busy node doesn't look like a dead one.
 /// </summary>
 internal sealed class MembershipLoop : IDisposable
 {
@@ -35,6 +36,8 @@ internal sealed class MembershipLoop : IDisposable
     private readonly List<Task> _pendingCalls = [];
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MembersSnapshot _members = MembersSnapshot.Empty;
+
+    // The last removed epoch of each removed member.
     private volatile ImmutableSortedDictionary<NodeId, ulong> _removals = ImmutableSortedDictionary<NodeId, ulong>.Empty;
     private volatile bool _isReady;
     private bool _isStarted;
@@ -47,63 +50,68 @@ internal sealed class MembershipLoop : IDisposable
         _loop = new InputLoop("swim-membership", InputsMax, ThreadPriority.AboveNormal, OnTimer, onFatal);
     }
 
-    /// <summary>Called on every change once the node is ready.</summary>
+    /// <summary>Raised on every change of the member list, once the node is ready.</summary>
     public event Action<MembersSnapshot>? Changed;
 
-    /// <summary>Called when the others hold that this node was removed, with the last epoch that was; perhaps several times.</summary>
+    /// <summary>
+    /// Raised when the other members report that this node has been removed, with the last epoch that the removal covers. It may be raised
+    /// more than once.
+    /// </summary>
     public event Action<ulong>? DeclaredLeft;
 
-    /// <summary>Called for a dead member that its platform has dropped, until it is removed.</summary>
+    /// <summary>Raised for a dead member that its platform no longer lists, repeatedly until that member is removed.</summary>
     public event Action<RemoveDropped>? Dropped;
 
-    /// <summary>Called when the node becomes ready although no other member has answered it.</summary>
+    /// <summary>Raised if the node becomes ready although no other member has responded.</summary>
     public event Action? BeganAlone;
 
-    /// <summary>Null for a node that has only its seeds. Set it before <see cref="Start"/>.</summary>
+    /// <summary>The discovery through a database, or null if the node uses only seeds. Set it before <see cref="Start"/>.</summary>
     public DiscoveryLoop? Discovery { get; set; }
 
     /// <inheritdoc cref="MembershipSetup.HasLeft"/>
     public bool HadLeft { get; init; }
 
-    /// <summary>Ends once <see cref="IsReady"/> is true.</summary>
+    /// <summary>A task that completes when <see cref="IsReady"/> becomes true.</summary>
     public Task Joined => _joined.Task;
 
     /// <summary>True once another member has responded. It is read outside the loop, so it may lag briefly.</summary>
     public bool HasReachedPeer => _core.HasJoined;
 
-    /// <summary>Resolves the seeds.</summary>
+    /// <summary>The resolver for the seeds' host names.</summary>
     public required SeedNames Seeds { get; init; }
 
-    /// <summary>The members as last published.</summary>
+    /// <summary>The most recently published member list.</summary>
     public MembersSnapshot Members => _members;
 
-    /// <summary>What was refused so far, by reason: read beside the loop, so a count may be a moment old.</summary>
+    /// <summary>The number of rejected inputs, by reason. It is read outside the loop, so a count may lag briefly.</summary>
     public IReadOnlyList<KeyValuePair<RejectReason, long>> Rejects => _core.Rejects.Snapshot();
 
-    /// <summary>Packets sent so far by kind, and those that came and could be read: read beside the loop, as above.</summary>
+    /// <summary>
+    /// The number of packets sent, and of valid packets received, by kind. It is read outside the loop, so a count may lag briefly.
+    /// </summary>
     public (IReadOnlyList<PacketCount> Sent, IReadOnlyList<PacketCount> Received) Packets => (_core.PacketsSent.Snapshot(), _core.PacketsReceived.Snapshot());
 
-    /// <summary>Tells followers of the members what happens.</summary>
+    /// <summary>The feed of membership events for clients that watch the members.</summary>
     public MemberFeed Feed { get; } = new();
 
-    /// <summary>For work on the membership that nobody waits for.</summary>
+    /// <summary>The log for exceptions in background work.</summary>
     public FaultLog Faults => _log.Faults;
 
-    /// <summary>Inputs that wait for the loop.</summary>
+    /// <summary>The number of queued inputs.</summary>
     public int InputsWaiting => _loop.Waiting;
 
-    /// <summary>For the watchdog.</summary>
+    /// <summary>The underlying event loop, which the watchdog monitors.</summary>
     public InputLoop Loop => _loop;
 
-    /// <summary>Told each round trip, on the loop.</summary>
+    /// <summary>A callback that receives each measured round-trip time, on the loop's thread.</summary>
     public Action<NodeId, TimeSpan> Measured { get; set; } = static (_, _) => { };
 
-    /// <summary>True once the node has joined, or has nobody to join.</summary>
+    /// <summary>True once the node has joined its cluster, or has no other nodes to join.</summary>
     public bool IsReady => _isReady;
 
     public void Start()
     {
-        // First of all inputs: to a node that starts again on its old port the others may be talking already.
+        // This must be the first input, because other nodes may already be sending to a node that restarts on its old port.
         _loop.Post(now =>
         {
             _core.Start(now, _outbox);
@@ -114,13 +122,15 @@ internal sealed class MembershipLoop : IDisposable
         _udp.Start(packet => Count(_loop.TryPost(now => { _core.OnDatagram(now, packet, _outbox); Drain(); })));
     }
 
-    /// <summary>Answers a push-pull request of another node; null when it was refused.</summary>
+    /// <summary>
+    /// Handles another node's request to exchange member lists (push-pull). Returns the response, or null if the request is rejected.
+    /// </summary>
     public Task<ReadOnlyMemory<byte>?> OnPushPullAsync(ReadOnlyMemory<byte> body) => AskAsync((now, request) => _core.OnPushPullRequest(now, body, request, _outbox));
 
-    /// <summary>Answers a ping of another node over gRPC; null when it was refused.</summary>
+    /// <summary>Handles a ping that another node sent over gRPC. Returns the response, or null if the ping is rejected.</summary>
     public Task<ReadOnlyMemory<byte>?> OnStreamPingAsync(ReadOnlyMemory<byte> body) => AskAsync((now, request) => _core.OnStreamPing(now, body, request, _outbox));
 
-    /// <summary>The connection to a member broke. Of any thread.</summary>
+    /// <summary>Reports that the connection to a member has broken. Any thread can call this.</summary>
     public void OnConnectionLost(NodeId id) => Count(_loop.TryPost(now => { _core.OnConnectionLost(now, id, _outbox); Drain(); }));
 
     /// <inheritdoc cref="MembershipCore.OnDiscovered"/>
@@ -144,10 +154,10 @@ internal sealed class MembershipLoop : IDisposable
         Drain();
     });
 
-    /// <summary>The latest round trip to a member that was measured; null: none so far. Of any thread.</summary>
+    /// <summary>Returns the latest measured round-trip time to a member, or null if there is none. Any thread can call this.</summary>
     public TimeSpan? RoundTripTo(NodeId id) => _roundTrips.TryGetValue(id, out var took) ? took : null;
 
-    /// <summary>What <paramref name="read"/> sees of the core, on its loop; null when that is too busy.</summary>
+    /// <summary>Runs <paramref name="read"/> against the core on the loop's thread. Returns null if the loop's queue is full.</summary>
     public Task<T?> LookAsync<T>(Func<MembershipCore, Now, T> read)
         where T : class
     {
@@ -170,7 +180,7 @@ internal sealed class MembershipLoop : IDisposable
         return answer.Task;
     }
 
-    /// <summary>The state core knows of these removed members; also before <see cref="Start"/>.</summary>
+    /// <summary>Passes on the list of removed members from the state core. This can be called before <see cref="Start"/>.</summary>
     public void OnRemovals(IReadOnlyList<Removal> removals)
     {
         _removals = removals.ToImmutableSortedDictionary(static removal => removal.Node, static removal => removal.Epoch);
@@ -180,21 +190,24 @@ internal sealed class MembershipLoop : IDisposable
         });
     }
 
-    /// <summary>The cluster uses that level of the workflow language; also before <see cref="Start"/>.</summary>
+    /// <summary>
+    /// Passes on the cluster's language level, the feature version that members must support. This can be called before
+    /// <see cref="Start"/>.
+    /// </summary>
     public void OnLevelRaised(int level) => _loop.Post(_ => _core.OnLevelRaised(level));
 
-    /// <summary>True for a member that was removed: it is no longer shown.</summary>
+    /// <summary>Returns true if a member has been removed from the cluster, in which case the API no longer lists it.</summary>
     public bool IsForgotten(MemberRecord member) => member.State == MemberState.Left && _removals.ContainsKey(member.Id);
 
-    /// <summary>Announces whether this node takes new tasks.</summary>
+    /// <summary>Announces whether this node is draining, which means that it accepts no new tasks.</summary>
     public void AnnounceDraining(bool isDraining) =>
         _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsDraining = isDraining }, _outbox); Drain(); });
 
-    /// <summary>Announces whether this node leaves: one that does owns nothing and takes no new tasks.</summary>
+    /// <summary>Announces whether this node is leaving. A leaving node owns no buckets and accepts no new tasks.</summary>
     public void AnnounceLeaving(bool isLeaving) =>
         _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsLeaving = isLeaving, IsDraining = isLeaving }, _outbox); Drain(); });
 
-    /// <summary>True when another member knows what this node announced last.</summary>
+    /// <summary>Returns true if another member knows this node's latest announcement.</summary>
     public Task<bool> IsHeardAsync()
     {
         var heard = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -202,14 +215,14 @@ internal sealed class MembershipLoop : IDisposable
         return heard.Task;
     }
 
-    /// <summary>Tells the others that this node has left.</summary>
+    /// <summary>Tells the other members that this node has left the cluster.</summary>
     public void Leave()
     {
         using var done = new ManualResetEventSlim();
         if (_loop.Post(now => { _core.Leave(now, _outbox); Drain(); done.Set(); })) done.Wait(TimeSpan.FromSeconds(2));
     }
 
-    /// <summary>Tells the others that this node stops.</summary>
+    /// <summary>Tells the other members that this node is shutting down gracefully.</summary>
     public void Farewell()
     {
         _loop.IsSuspended = false;
@@ -267,7 +280,7 @@ internal sealed class MembershipLoop : IDisposable
             case Notice notice:
                 _metrics.Membership.On(notice);
                 if (notice is RoundTripMeasured trip) Measured(trip.Id, _roundTrips[trip.Id] = trip.Took);
-                // One a second while all is well: measured only.
+                // These occur every second in a healthy cluster, so they go only to the metrics and not to the log.
                 if (notice is ProbeAnswered or RoundTripMeasured or StreamPingAnswered) break;
                 DoubtAddress(notice);
                 _counters.Add("notice_" + notice.GetType().Name);
@@ -279,17 +292,17 @@ internal sealed class MembershipLoop : IDisposable
 
     private void OnReady()
     {
-        // Discovery tells clusters apart by the members that they know, so a node saves those before it has any data.
+        // Discovery tells clusters apart by the members that they know, so a node saves its member list before it has any data.
         if (Discovery is not null) SaveKnown(_core.Members);
         if (!_core.HasJoined) BeganAlone?.Invoke();
-        // Whoever sees that the node is ready must also see whom it has joined.
+        // A thread that sees the node as ready must also see the members that it has joined.
         _members = _core.Members;
         _isReady = true;
         Publish(_core.Members);
         _joined.TrySetResult();
     }
 
-    // A pod keeps its name, and comes back at another address.
+    // Resolves a member's host name again when its state changes. A pod keeps its name, but may come back at another address.
     private void DoubtAddress(Notice notice)
     {
         var id = notice switch
@@ -302,7 +315,7 @@ internal sealed class MembershipLoop : IDisposable
         if (_core.Members.Members.TryGetValue(id, out var member)) _udp.Doubt(member.Meta.Host, member.Meta.UdpPort);
     }
 
-    // Without it a node that starts finds the members of before, or its seeds: no reason to end.
+    // A full disk isn't fatal here. After a restart, the node uses the previous member list or its seeds.
     private void SaveKnown(MembersSnapshot members)
     {
         try
@@ -337,7 +350,7 @@ internal sealed class MembershipLoop : IDisposable
 
     private async Task CallAsync(SendPushPull call)
     {
-        // The core waits for the end of each call, also of one that throws.
+        // The core waits for every call to complete, so a call that throws must be reported as failed too.
         IReadOnlyList<ReadOnlyMemory<byte>> answers = [];
         var expected = Discovery?.ExpectedAt(call.Address, _core.Members) ?? [];
         async Task AskPeerAsync() => answers = await _pushPull.CallAsync(call.Address, call.Body, expected).ConfigureAwait(false);
@@ -362,6 +375,8 @@ internal sealed class MembershipLoop : IDisposable
     {
         var answer = await _pushPull.PingAsync(ping.Address, ping.Body, _pingDeadline).ConfigureAwait(false);
         if (answer is { } body) Count(_loop.TryPost(now => { _core.OnStreamPong(now, body, _outbox); Drain(); }));
+
+        // A refused TCP connection shows that the member's process has exited.
         else if (await PushPullClient.IsRefusedAsync(ping.Address, _pingDeadline).ConfigureAwait(false)) Count(_loop.TryPost(now => { _core.OnStreamRefused(now, ping.Seq, _outbox); Drain(); }));
     }
 

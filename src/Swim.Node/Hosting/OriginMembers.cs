@@ -5,20 +5,23 @@ using Swim.Core.Storage;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Keeps the members that a node remembered when it started with old work and no origin. If it joins another cluster and stops before it
-/// has written that origin, neither its log nor its list of members tells the two clusters apart any more.
+/// Saves the members that a node knew when it started with old workflows and without an origin. An origin is a replicated record of a
+/// cluster's members, by which nodes detect that two separate clusters have joined. If the node joined another cluster and stopped before
+/// it wrote its origin, neither its log nor its member list could tell the two clusters apart. See docs/internals/state.md.
 /// </summary>
 internal static class OriginMembers
 {
     public const string FileName = "origin-members";
 
-    /// <summary>The settings with the members of the node's own past.</summary>
+    /// <summary>
+    /// Returns the settings with the members from the file, or with the node's last known members if there is no such file.
+    /// </summary>
     public static ReplicaSettings Recall(IDisk disk, Identity identity, ReplicaSettings settings) =>
         AtomicFile.TryRead(disk, FileName) is { } bytes && KnownMembers.TryDecode(bytes, out var kept)
             ? settings with { KnownMembers = [.. kept.Select(static member => member.Id)], OwesOrigin = true }
             : settings with { KnownMembers = [.. identity.Known.Select(static member => member.Id)] };
 
-    /// <summary>Call before the node meets anybody.</summary>
+    /// <summary>Saves the known members. Call this before the node contacts any other node.</summary>
     public static void Keep(IDisk disk, Identity identity)
     {
         try
@@ -27,7 +30,7 @@ internal static class OriginMembers
         }
         catch (DiskFullException)
         {
-            // A node starts on a full disk too. It then has the members only in memory.
+            // A node must be able to start on a full disk. It then has the members only in memory.
         }
     }
 }

@@ -5,23 +5,25 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// The places of one port, for connections that speak. No single address takes all of them. Where none is left, the connection that has
-/// been without a call for the longest time ends and gives its place away; clients connect again when they need to.
+/// Limits the active connections of one port, in total and per client address. At the limit, the connection that has been idle the longest
+/// is closed in favor of the new one, and its client reconnects when it needs to. <c>ConnectionLimiter</c> uses this class.
 /// </summary>
 internal sealed class PlaceShares
 {
-    /// <summary>Connections at once.</summary>
+    /// <summary>The maximum number of connections.</summary>
     public const int Max = 4_096;
 
-    /// <summary>Of one address.</summary>
+    /// <summary>The maximum number of connections from one address, so that a single client can't use all of them.</summary>
     public const int OfOneAddressMax = 3_072;
 
     private readonly Lock _lock = new();
+
+    // The connections that have no call in progress, with the longest idle first.
     private readonly LinkedList<Place> _idle = [];
     private readonly Dictionary<IPAddress, int> _taken = [];
     private int _all;
 
-    /// <summary>True while nobody new is let in.</summary>
+    /// <summary>True while new connections are rejected.</summary>
     public bool IsFull
     {
         get
@@ -30,7 +32,7 @@ internal sealed class PlaceShares
         }
     }
 
-    /// <summary>A place for the connection, or null where all are in use.</summary>
+    /// <summary>Returns a permit for a connection, or null if the limit is reached and no idle connection can be closed.</summary>
     public Place? Take(ConnectionContext connection)
     {
         var address = (connection.RemoteEndPoint as IPEndPoint)?.Address.MapToIPv6() ?? IPAddress.IPv6None;
@@ -64,7 +66,7 @@ internal sealed class PlaceShares
         if (--_taken[place.Address] == 0) _taken.Remove(place.Address);
     }
 
-    /// <summary>The place of one connection, until it is disposed of.</summary>
+    /// <summary>The right of one connection to stay open, until the permit is disposed.</summary>
     internal sealed class Place(PlaceShares shares, ConnectionContext connection, IPAddress address) : IDisposable
     {
         private int _calls;
@@ -75,7 +77,7 @@ internal sealed class PlaceShares
 
         public bool IsGivenBack { get; set; }
 
-        /// <summary>A call begins: the connection keeps its place until all of its calls have ended.</summary>
+        /// <summary>Records that a call has started. A connection isn't evicted until all its calls have finished.</summary>
         public void BeginCall()
         {
             lock (shares._lock)
@@ -86,7 +88,7 @@ internal sealed class PlaceShares
             }
         }
 
-        /// <summary>A call has ended.</summary>
+        /// <summary>Records that a call has finished.</summary>
         public void EndCall()
         {
             lock (shares._lock)
@@ -95,7 +97,7 @@ internal sealed class PlaceShares
             }
         }
 
-        /// <summary>Tells the client to go; calls that begin at this moment are still served.</summary>
+        /// <summary>Asks the client to disconnect. Calls that start at this moment are still served.</summary>
         public void End() => connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
 
         public void Dispose()

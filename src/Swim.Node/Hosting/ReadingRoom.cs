@@ -6,20 +6,20 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// The memory for documents while they are checked, which is many times their size. Calls that do not fit together wait their turn. Of
-/// any thread.
+/// Limits the memory for parsing and validating workflow documents, which is many times a document's size. Calls that don't fit at the same
+/// time wait in order. This class is thread-safe.
 /// </summary>
 internal sealed class ReadingRoom(MemoryShares shares)
 {
-    // A document is there as a tree, as a definition, and as the definition that is read back from its stored form.
+    // A document is in memory as a tree, as a definition, and as the definition that is read back from its stored form.
     private const int Copies = 2;
 
     private readonly BufferQuota _room = new(shares.OfWork);
 
-    /// <summary>What these texts need together; JSON or YAML.</summary>
+    /// <summary>Estimates the memory that is needed to validate these JSON or YAML documents together.</summary>
     public static long BytesFor(IEnumerable<string> texts) => Copies * texts.Sum(static text =>
     {
-        // The readers stop at their limits.
+        // The parsers stop at their limits, which caps the estimate.
         var isJson = text.AsSpan().TrimStart("\uFEFF \t\r\n") is ['{' or '[', ..];
         var valuesMax = isJson ? DocumentLimits.JsonNodesMax : DocumentLimits.YamlNodesMax;
         return Math.Min(JsonSize.InMemory(Encoding.UTF8.GetBytes(text)), (2L * text.Length) + (2L * valuesMax * JsonSize.OfValue));
@@ -29,13 +29,13 @@ internal sealed class ReadingRoom(MemoryShares shares)
     public static long BytesFor(ReadOnlySpan<byte> json) =>
         Copies * Math.Min(JsonSize.InMemory(json), (2L * json.Length) + (2L * DocumentLimits.JsonNodesMax * JsonSize.OfValue));
 
-    /// <summary>Why so many bytes never find room; null where they do.</summary>
+    /// <summary>Returns an error message if this many bytes exceed the whole quota. Otherwise, returns null.</summary>
     public string? WhyNever(long bytes) => bytes <= shares.OfWork ? null
         : $"Checking this document and its input takes about {MemoryShares.Text(bytes)}, and this node allows "
         + $"{MemoryShares.Text(shares.OfWork)}, a third of its memory: pass large data by reference, use 'foreach' in place of many "
         + "tasks, or give the node more memory.";
 
-    /// <summary>Waits for room, which is taken until the result is disposed of.</summary>
+    /// <summary>Waits until the memory is available, and reserves it until the result is disposed.</summary>
     public async ValueTask<IDisposable> EnterAsync(long bytes, CancellationToken cancel) =>
         await _room.ReserveAsync(bytes, cancel).ConfigureAwait(false);
 }

@@ -10,21 +10,28 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>Makes the data directory of a new cluster's first node from a backup: whole, or not at all.</summary>
-/// <param name="node">Gives the directory, the new cluster's name and the memory.</param>
+/// <summary>
+/// Restores a backup into an empty data directory, which then belongs to the first node of a new cluster. The restore either completes, or
+/// leaves nothing that a node would start from.
+/// </summary>
+/// <param name="node">The options that specify the directory, the new cluster's name and the memory limit.</param>
 internal sealed class RestoredDirectory(NodeOptions node)
 {
     private const string LockName = "lock";
     private const string PredecessorName = "restored-from";
 
-    /// <summary>True where the operator says that this machine's clock is right, although the backup ended later than now.</summary>
+    /// <summary>
+    /// True if the operator has confirmed that this machine's clock is correct, although the backup finished at a later time.
+    /// </summary>
     public bool TrustsClock { get; init; }
 
-    /// <summary>Gives the name of the cluster from whose backup a directory was made, or an empty text.</summary>
+    /// <summary>
+    /// Returns the name of the cluster from whose backup a directory was restored, or an empty string if it wasn't restored.
+    /// </summary>
     public static string PredecessorOf(IDisk disk) => Encoding.UTF8.GetString(AtomicFile.TryRead(disk, PredecessorName) ?? []);
 
-    /// <summary>Looks at the directory without changing it.</summary>
-    /// <exception cref="DiskException">It has something that a restore must not touch.</exception>
+    /// <summary>Checks that a backup can be restored into the directory, without changing the directory.</summary>
+    /// <exception cref="DiskException">The directory is in use, or contains files that a restore must not touch.</exception>
     public void CheckIsFree()
     {
         var path = node.DataDirectory;
@@ -33,9 +40,12 @@ internal sealed class RestoredDirectory(NodeOptions node)
         if (Directory.Exists(path)) CheckIsFree([.. DiskErrors.Translated($"list {path}", () => Directory.GetFiles(path)).Select(Path.GetFileName)!]);
     }
 
-    /// <summary>After an exception the directory is empty again, as far as the medium allows; no node starts from what is left.</summary>
-    /// <exception cref="BackupException">That backup cannot be restored so.</exception>
-    /// <exception cref="DiskException">The directory cannot be used.</exception>
+    /// <summary>
+    /// Restores the backup. After an exception, the directory is emptied again as far as the disk allows, and no node starts from any files
+    /// that remain.
+    /// </summary>
+    /// <exception cref="BackupException">The backup can't be restored with this cluster name or this clock.</exception>
+    /// <exception cref="DiskException">The directory can't be used.</exception>
     public Restored Write(Stream file, CheckedBackup backup, Action<long> onProgress)
     {
         if (WhyNot(backup) is { } reason) throw new BackupException(reason);
@@ -70,7 +80,7 @@ internal sealed class RestoredDirectory(NodeOptions node)
         foreach (var name in disk.List().Where(static name => IsOwn(name) && !RestoreMarks.IsUnfinished(name))) disk.Delete(name);
     }
 
-    // Directories stay, such as lost+found on a volume.
+    // Subdirectories are allowed, such as lost+found on a volume. So are the files of an interrupted restore.
     private void CheckIsFree(IReadOnlyList<string> files)
     {
         var isUnfinished = files.Any(RestoreMarks.IsUnfinished);
@@ -78,7 +88,7 @@ internal sealed class RestoredDirectory(NodeOptions node)
         throw new DiskException($"{node.DataDirectory} is not empty: it has the file {name}. Name an empty directory.");
     }
 
-    // In a method of its own, the restored state is garbage before restamping loads it again.
+    // This is a separate method so that the restored state can be garbage-collected before restamping loads it again.
     private Restored Fill(LinuxDisk disk, NodeId self, Stream file, Action<long> onProgress) =>
         new Restore(disk, self, node.Memory.Bytes) { OnProgress = onProgress }
             .Run(file, HostClock.Now, new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))));

@@ -24,14 +24,22 @@ using Swim.Node.Workers.Http;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>Runs the state kernel on its own thread: commands, peers' frames, ends of tasks and the disk's answers in, its outputs out.</summary>
+/// <summary>
+/// Hosts the <c>StateKernel</c>, the state machine that stores, replicates, plans and schedules workflows. The kernel does no I/O itself.
+/// This class feeds it API commands, messages from peers, task results and disk events on one dedicated thread, and performs the actions
+/// that it returns.
+/// </summary>
+/// <remarks>
+/// Inputs are processed in batches called turns. Other threads never touch the kernel. They either post an input, or read one of the
+/// properties that the loop publishes after a turn.
+/// </remarks>
 internal sealed class StateLoop : IDisposable
 {
     private const int InputsMax = 65_536;
     private const int IdleInputsMax = 256;
     private const int IdleBacklogMax = 256;
 
-    // Timers are due several times within it.
+    // Timers normally fire several times within this period. A longer gap while a debugger is attached means that the process was paused.
     private static readonly TimeSpan TimerGapMax = TimeSpan.FromMilliseconds(300);
 
     private readonly Func<bool> _isDebugged;
@@ -115,19 +123,27 @@ internal sealed class StateLoop : IDisposable
         { Secrets = _tools.Secrets };
     }
 
-    /// <summary>For the watchdog.</summary>
+    /// <summary>The underlying event loop, which the watchdog monitors.</summary>
     public InputLoop Loop => _loop;
 
-    /// <summary>What the core is working on.</summary>
+    /// <summary>
+    /// The workflow or schedule that the core is currently processing, which the watchdog blames for a hang or an exception.
+    /// </summary>
     public InHand InHand => _replica.InHand;
 
-    /// <summary>Protects this node from automatic removal, and tells whether that worked in time. Null if nothing removes it.</summary>
+    /// <summary>
+    /// Flags this node's entry in the discovery table, which protects the node from automatic removal, and returns true if that succeeded
+    /// in time. It is null unless the node is ephemeral and uses discovery.
+    /// </summary>
     public Func<ValueTask<bool>>? FlagRegistration { get; set; }
 
-    /// <summary>True while the loop waits for room in the disk's queue.</summary>
+    /// <summary>True while the loop is blocked because the disk writer's queue is full.</summary>
     public bool WaitsForDisk => _waitsForDisk;
 
-    /// <summary>Unless null, the answer to every command, also to those that wait.</summary>
+    /// <summary>
+    /// If not null, the reply to every command, including the commands that are already waiting. It is set when the node has stalled or
+    /// failed.
+    /// </summary>
     public Refused? Refusal
     {
         get => _refusal;
@@ -138,44 +154,48 @@ internal sealed class StateLoop : IDisposable
         }
     }
 
-    /// <summary>Told when a workflow or schedule that was set aside is deleted.</summary>
+    /// <summary>Raised when a workflow or schedule is deleted that was quarantined for crashing or hanging this node.</summary>
     public event Action<WorkflowId>? OffenderDeleted;
 
-    /// <summary>Among how many live members this node plans; 0 while it waits for an exchange of state.</summary>
+    /// <summary>
+    /// The number of live members that share the planning of workflows, including this node. It is 0 while the node waits to exchange state
+    /// with them.
+    /// </summary>
     public int PlansAmong => _plansAmong;
 
     /// <summary>
-    /// The ring, while new workflows are best planned here: every member stores all of them anyway, none has a greater weight or is the
-    /// centre, and this one has time. Else null.
+    /// The assignment of buckets to nodes while this node prefers to plan new workflows itself. Otherwise, it is null. That preference
+    /// requires that every member stores all workflows, that all have the same weight, that there is no central scheduler, and that this
+    /// node isn't busy.
     /// </summary>
     public BucketMap? MapWhileIdle => _mapWhileIdle;
 
-    /// <summary>The workers that are connected here.</summary>
+    /// <summary>The workers that are connected to this node.</summary>
     public WorkerConnections Connections { get; }
 
-    /// <summary>Which workers the members said that they have.</summary>
+    /// <summary>The workers that each member has reported.</summary>
     public PoolDirectory Pools => _pools;
 
-    /// <summary>The IDs of revoked tokens, known from the start. From any thread.</summary>
+    /// <summary>The IDs of revoked tokens, which are available from startup. Any thread can read this.</summary>
     public IReadOnlySet<ulong> RevokedTokens => _revoked;
 
-    /// <summary>The members that were removed. From any thread.</summary>
+    /// <summary>The members that have been removed. Any thread can read this.</summary>
     public IReadOnlyList<Removal> Removals => _removals;
 
-    /// <summary>Which workers this node has right now; null before it takes part.</summary>
+    /// <summary>Returns the workers that are connected to this node, or null before the node has a ring.</summary>
     public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => LookAtRingAsync((_, _) => _scheduler.WorkerGroups);
 
-    /// <summary>What <paramref name="look"/> makes of the scheduler; null before the node takes part.</summary>
+    /// <summary>Runs a callback against the scheduler on the loop's thread. Returns null before the node has a ring.</summary>
     public Task<T?> LookAtSchedulerAsync<T>(Func<SchedulerCore, T> look) where T : class => LookAtRingAsync((_, _) => look(_scheduler));
 
-    /// <summary>True while the disk has no room for what this node would write.</summary>
+    /// <summary>True while the disk is full.</summary>
     public bool IsDiskFull => _isDiskFull;
 
-    /// <summary>The disk is full, or takes records again.</summary>
+    /// <summary>Reports that the disk has become full, or accepts writes again.</summary>
     public void OnFullChanged(bool isFull)
     {
         _isDiskFull = isFull;
-        // EndTurn sees it, after whatever turn is next.
+        // Trigger a turn, at the end of which EndTurn passes the change to the kernel.
         Post(static _ => { });
     }
 
@@ -185,13 +205,15 @@ internal sealed class StateLoop : IDisposable
     /// <inheritdoc cref="ReplicaView.WhyDegraded"/>
     public string? WhyDegraded => _whyDegraded;
 
-    /// <summary>Says which runs of workflow methods need an operator. It is null if none does.</summary>
+    /// <summary>Describes the runs of workflow methods that need an operator's attention. It is null if there are none.</summary>
     public string? MethodTrouble => _methodTrouble;
 
     /// <inheritdoc cref="ReplicaView.AwaitsPartner"/>
     public bool AwaitsPartner => _awaitsPartner;
 
-    /// <summary>True while this node's clock is off the others', so that it originates nothing.</summary>
+    /// <summary>
+    /// True while this node's clock differs so much from the other members' clocks that the node makes no writes of its own.
+    /// </summary>
     public bool IsClockOff => _isClockOff;
 
     /// <inheritdoc cref="ReplicaView.AreStampsRefused"/>
@@ -203,7 +225,7 @@ internal sealed class StateLoop : IDisposable
     /// <summary>The pools and handlers that are paused or throttled.</summary>
     public IReadOnlyList<PoolPause> PoolPauses => _poolPauses;
 
-    /// <summary>The node's history files are in this directory; before its log is opened.</summary>
+    /// <summary>Sets the directory that contains the node's history files. Call this before the log is opened.</summary>
     public void ReadHistoryFrom(IDisk disk)
     {
         _replica.SwapIndexTo(_swap = new IndexSwap(disk));
@@ -211,40 +233,42 @@ internal sealed class StateLoop : IDisposable
         _history = _newHistoryThreads(disk);
     }
 
-    /// <summary>Takes in what is found in the log; before <see cref="Start"/>.</summary>
+    /// <summary>Receives the content of the write-ahead log during recovery, before <see cref="Start"/>.</summary>
     public LogReceiver Receiver => _kernel.Receiver;
 
-    /// <summary>Takes in logs of lives of this node that were removed; before <see cref="Start"/>.</summary>
+    /// <summary>Receives the logs that were quarantined when this node was removed from its cluster, before <see cref="Start"/>.</summary>
     public LogReceiver AsideReceiver => _replica.AsideReceiver;
 
-    /// <summary>All such logs were taken in.</summary>
+    /// <summary>Reports that all quarantined logs have been read, so that the core can check whether other nodes have their data.</summary>
     public void BeginUnreplicatedData() => _replica.BeginUnreplicatedData();
 
-    /// <summary>Told of all removed members whenever this node learns of one.</summary>
+    /// <summary>Raised with the list of all removed members whenever this node learns of a removal.</summary>
     public event Action<IReadOnlyList<Removal>>? Removed;
 
-    /// <summary>The cluster uses a higher level of the workflow language.</summary>
+    /// <summary>Raised when the cluster's language level, the feature version that all members must support, has increased.</summary>
     public event Action<int>? LevelRaised;
 
     /// <summary>The language level that the cluster uses.</summary>
     public int Level { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Told what this loop finds out about members and clocks.</summary>
+    /// <summary>Raised for the core's notices about clock problems and flapping members.</summary>
     public event Action<Notice>? AboutMembers;
 
-    /// <summary>True for a member that dies and comes back again and again. Of any thread.</summary>
+    /// <summary>Returns true if a member is repeatedly declared dead and then comes back. Any thread can call this.</summary>
     public bool IsFlapping(NodeId member) => _flapping.Contains(member);
 
-    /// <summary>Told when all that was put aside is held by others.</summary>
+    /// <summary>Raised when other nodes have all the data in the quarantined logs, so that those files can be deleted.</summary>
     public event Action? AllCovered;
 
-    /// <summary>As <see cref="ReplicaCore.RebuildIndex"/>.</summary>
+    /// <summary>
+    /// Calls <see cref="ReplicaCore.RebuildIndex"/>, which recovers the index of archived workflows from the history files.
+    /// </summary>
     public long RebuildIndex(IDisk disk) => _replica.RebuildIndex(disk);
 
-    /// <summary>The log was read; its last record has this position.</summary>
+    /// <summary>Reports that the log has been replayed, with the position of its last record.</summary>
     public void OnRecovered(long position) => _kernel.OnRecovered(position);
 
-    /// <summary>What the loop holds and does now.</summary>
+    /// <summary>Takes a snapshot of the loop's statistics. The task never completes if the loop has stalled or stopped.</summary>
     public Task<StateSnapshot> LookAsync()
     {
         var look = new TaskCompletionSource<StateSnapshot>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -252,17 +276,20 @@ internal sealed class StateLoop : IDisposable
         return look.Task;
     }
 
-    /// <summary>Inputs that wait for the loop.</summary>
+    /// <summary>The number of queued inputs.</summary>
     public int InputsWaiting => _loop.Waiting;
 
-    /// <summary>Takes no new task, or takes them again; <paramref name="announce"/> is told in the order of the calls.</summary>
+    /// <summary>
+    /// Stops or resumes accepting new tasks. <paramref name="announce"/> runs on the loop's thread, so announcements are made in the order
+    /// of the calls.
+    /// </summary>
     public void SetDraining(bool isDraining, Action<bool> announce) => Post(now =>
     {
         _kernel.Drain(now, isDraining);
         announce(isDraining);
     });
 
-    /// <summary>How many buckets each home owner still lacks of what this node holds and should not.</summary>
+    /// <summary>Returns, for each owner, the number of buckets that this node still has to hand over to it.</summary>
     public Task<IReadOnlyDictionary<NodeId, int>> LookAtHandoffAsync()
     {
         var seen = new TaskCompletionSource<IReadOnlyDictionary<NodeId, int>>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -270,7 +297,9 @@ internal sealed class StateLoop : IDisposable
         return seen.Task;
     }
 
-    /// <summary>What <paramref name="look"/> makes of the ring in use and of the core that uses it; null before the node takes part.</summary>
+    /// <summary>
+    /// Runs a callback against the current ring and the replica core on the loop's thread. Returns null before the node has a ring.
+    /// </summary>
     public Task<T?> LookAtRingAsync<T>(Func<Placement, ReplicaCore, T> look) where T : class
     {
         var seen = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -286,7 +315,8 @@ internal sealed class StateLoop : IDisposable
         _loop.Start();
     }
 
-    // What the disk has released leaves at once, so that handlers and callers work while this turn goes on.
+    // The outputs that were waiting for these records are executed immediately, so that handlers and callers can work while this turn
+    // continues.
     public void OnPersisted(long position) => Post(now =>
     {
         // Otherwise the replies that depend on the next record would leave before it is on disk.
@@ -295,10 +325,10 @@ internal sealed class StateLoop : IDisposable
         CarryOutputs();
     });
 
-    /// <summary>It is time for a checkpoint.</summary>
+    /// <summary>Starts a checkpoint.</summary>
     public void OnCheckpointDue() => Post(GivePiece);
 
-    /// <summary>A piece of a checkpoint was dealt with.</summary>
+    /// <summary>Continues or completes the checkpoint after the disk writer has processed one piece.</summary>
     public void OnPieceWritten(CheckpointStep step) => Post(now =>
     {
         if (step == CheckpointStep.Written) GivePiece(now);
@@ -336,7 +366,7 @@ internal sealed class StateLoop : IDisposable
         for (; dropped > 0; dropped--) _counters.Add("peer_frames_refused");
     }
 
-    // A frame of any size finds room in an empty queue.
+    // A frame of any size is accepted if no other frames are queued.
     private bool TryPost(NodeId from, PeerMessage message, int bytes)
     {
         var isTaken = Interlocked.Add(ref _framesBytes, bytes) - bytes < _framesBytesMax && _loop.TryPost(now =>
@@ -348,11 +378,17 @@ internal sealed class StateLoop : IDisposable
         return isTaken;
     }
 
-    /// <summary>Asks the state core; null when the node has too much to do. A submission that would wait too long is refused at once.</summary>
+    /// <summary>
+    /// Sends a command to the state core, and returns its reply. Returns null if the loop's queue is full or the loop has stopped. A
+    /// submission that would wait too long is rejected immediately.
+    /// </summary>
     public Task<Reply?> AskAsync(Command command, CancellationToken cancellation) =>
         command is SubmitCommand submit ? AdmitAsync(submit, cancellation) : AnswerAsync(command, null, cancellation);
 
-    /// <summary>Asks a command that changes nothing. A large answer waits for room, which it keeps by the <paramref name="lease"/>.</summary>
+    /// <summary>
+    /// Sends a read-only command. If the reply is large, this method waits for memory, and the <paramref name="lease"/> then holds the
+    /// reservation.
+    /// </summary>
     public async Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancellation)
     {
         var reply = await AnswerAsync(command, lease, cancellation).ConfigureAwait(false);
@@ -383,7 +419,8 @@ internal sealed class StateLoop : IDisposable
         lock (_admissionLock) return _admission.Enter(now, submit.Definition.Length + submit.Input.Length, out comeBack);
     }
 
-    // Without an answer, the forwarding node asks the next owner.
+    // Acknowledges a forwarded job only after this node is protected from removal. If no reply is sent, the forwarding node tries the next
+    // owner.
     private async Task SendWhenFlaggedAsync(SendToPeer answer)
     {
         if (await FlagRegistration!().ConfigureAwait(false)) _loop.TryPost(_ => _peers!.Send(answer.To, answer.Message));
@@ -428,7 +465,7 @@ internal sealed class StateLoop : IDisposable
 
     public void Dispose()
     {
-        // First the loop: an attempt that ends because this node does is not one that was cancelled.
+        // Stop the loop first, so that the core doesn't record the attempts that end with this node as cancelled.
         _loop.Dispose();
         _tools.Dispose();
         _history?.Dispose();
@@ -439,7 +476,7 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Frees the state of a disposed loop for its successor, even while clients or requests still refer to this node.</summary>
     public void ReleaseState() => (_kernel, _replica, _scheduler, _historyWatch, _swap) = (null!, null!, null!, null!, null);
 
-    // Nothing is begun for callers that gave up while their command waited.
+    // Skips the command if its caller gave up while it was queued.
     private void Serve(Now now, long id, Command command)
     {
         if (_commands.ContainsKey(id)) _kernel.OnCommand(now, id, command);
@@ -464,7 +501,7 @@ internal sealed class StateLoop : IDisposable
         EndTurn(now);
     }
 
-    // All that came before it is handed to the writer first.
+    // Ends the turn first, so that the writer gets all earlier log records before the piece.
     private void GivePiece(Now now)
     {
         EndTurn(now);
@@ -483,11 +520,12 @@ internal sealed class StateLoop : IDisposable
     {
         _heap.TrimIfNeeded(_loop.IsInApplication, _replica.HeldBytes);
         if (_loop.IsAbandoned) return;
-        // Not in its turn among the inputs: those before it would go on filling the writer's queue, and the loop would wait for that.
+        // The change is passed on here instead of through the input queue. The inputs ahead of it would keep filling the writer's queue,
+        // and the loop would then block on that queue.
         if (_isToldFull != _isDiskFull) _kernel.OnDiskFull(now, _isToldFull = !_isToldFull);
         _kernel.EndTurn(now);
         if (_loop.IsAbandoned) return;
-        // Before anybody is told of a change of it.
+        // Publish these values before the outputs report a change of them.
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         _isClusterPaused = _replica.IsClusterPaused;
         _poolPauses = _replica.PoolPauses;
@@ -498,7 +536,7 @@ internal sealed class StateLoop : IDisposable
         _whyUnsettled = _replica.WhyUnsettled;
         _awaitsPartner = _replica.AwaitsPartner;
         _revoked = _replica.RevokedTokens;
-        // Whatever input it was that changed it: the window ends with a timer.
+        // This is checked after every turn, because a timer can change the ring too.
         if (_replica.RingFingerprint != _ring) _metrics.Membership.RingChanged();
         _ring = _replica.RingFingerprint;
         _plansAmong = _replica is { IsReady: true, Placement: { } placement } ? placement.LiveMembers : 0;

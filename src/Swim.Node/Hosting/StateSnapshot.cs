@@ -7,130 +7,146 @@ using Swim.Node.Disk;
 
 namespace Swim.Node.Hosting;
 
-/// <summary>What a state loop holds and does at one moment.</summary>
+/// <summary>
+/// A snapshot of the state loop's statistics at one moment. It is taken on the loop's thread, and read by the status API, the metrics and
+/// the shutdown logic. Totals count from the node's startup.
+/// </summary>
 internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long Cells, long LogPosition, long LogBytes, ulong RingFingerprint, int SlotsBusy, bool IsDraining)
 {
-    /// <summary>Bytes of the newest checkpoint.</summary>
+    /// <summary>The size of the newest checkpoint.</summary>
     public long CheckpointBytes { get; init; }
 
-    /// <summary>The memory that workflows take, as the core counts it.</summary>
+    /// <summary>The memory that workflows use, by the core's estimate.</summary>
     public long HeldBytes { get; init; }
 
-    /// <summary>What is in history files.</summary>
+    /// <summary>The statistics of the history files, which archive finished workflows.</summary>
     public HistoryLook History { get; init; } = new(0, 0, 0);
 
-    /// <summary>Null where the file system does not say.</summary>
+    /// <summary>The free disk space, or null if the file system doesn't report it.</summary>
     public long? DiskFreeBytes { get; init; }
 
-    /// <summary>As <see cref="DiskSpace.IsShort"/>.</summary>
+    /// <summary>
+    /// True if the free space is below the reserve, so that new workflows are rejected. See <see cref="DiskSpace.IsShort"/>.
+    /// </summary>
     public bool IsDiskShort { get; init; }
 
-    /// <summary>As <see cref="DiskSpace.Lasts"/>.</summary>
+    /// <summary>The estimated time until the free space falls below the reserve. See <see cref="DiskSpace.Lasts"/>.</summary>
     public TimeSpan? DiskLasts { get; init; }
 
-    /// <summary>What is set aside because it stopped this node.</summary>
+    /// <summary>The workflows and schedules that are quarantined because they crashed or hung this node.</summary>
     public IReadOnlyList<Offender> Offenders { get; init; } = [];
 
-    /// <summary>Attempts of this node's workers.</summary>
+    /// <summary>The number of attempts that are running on this node's workers.</summary>
     public int WorkerAttempts { get; init; }
 
-    /// <summary>The slots of those workers that take tasks, over all pools.</summary>
+    /// <summary>The total slots, over all pools, of this node's workers that accept tasks.</summary>
     public long WorkerSlots { get; init; }
 
-    /// <summary>All attempts here: those of built-in tools and those of workers.</summary>
+    /// <summary>The number of attempts that are running here, in built-in tools and on workers.</summary>
     public int TasksRunning => SlotsBusy + WorkerAttempts;
 
-    /// <summary>How far this node's clock is ahead of the others', behind where negative, while it is off by so much that it originates nothing.</summary>
+    /// <summary>
+    /// How far this node's clock is ahead of the other members' clocks, or behind if negative. It is 0 unless the difference is so large
+    /// that the node makes no writes of its own.
+    /// </summary>
     public long ClockOffMs { get; init; }
 
     /// <inheritdoc cref="ReplicaView.StampsAheadMs"/>
     public long StampsAheadMs { get; init; }
 
-    /// <summary>Members that refused in the last minute what this node wrote, since its stamps were too far ahead.</summary>
+    /// <summary>
+    /// The number of members that rejected this node's writes in the last minute, because their timestamps were too far ahead.
+    /// </summary>
     public int ClockRefusedBy { get; init; }
 
-    /// <summary>Tasks planned here that wait for a slot.</summary>
+    /// <summary>The number of tasks planned here that are waiting for a slot.</summary>
     public int TasksWaiting { get; init; }
 
-    /// <summary>Tasks planned here that have not started, ready or not.</summary>
+    /// <summary>The number of tasks planned here that haven't started, whether they are ready or not.</summary>
     public long TasksQueued { get; init; }
 
-    /// <summary>Tasks planned here that wait for what no worker has served for five minutes.</summary>
+    /// <summary>The number of tasks planned here that need a handler that no worker has served for five minutes.</summary>
     public int TasksUnserved { get; init; }
 
     /// <inheritdoc cref="MethodHealth"/>
     internal MethodHealth Methods { get; init; }
 
-    /// <summary>Members that are up and said last that they have another ring.</summary>
+    /// <summary>The number of live members that last reported a different ring.</summary>
     public int OnOtherRings { get; init; }
 
-    /// <summary>How often this node followed its members although others did not make the same ring.</summary>
+    /// <summary>The number of times that this node changed its ring although other members hadn't agreed to the change.</summary>
     public int RingsAlone { get; init; }
 
-    /// <summary>Members that die and come back again and again.</summary>
+    /// <summary>The number of members that are repeatedly declared dead and then come back.</summary>
     public int Flapping { get; init; }
 
-    /// <summary>Frames that wait until their stamps are due.</summary>
+    /// <summary>
+    /// The number of frames (batches of replicated changes) that are buffered until this node's clock reaches their timestamps.
+    /// </summary>
     public int FramesHeld { get; init; }
 
-    /// <summary>Cells refused so far as malformed.</summary>
+    /// <summary>The total number of cells (replicated values) that were rejected as malformed.</summary>
     public long CellsMalformed { get; init; }
 
-    /// <summary>Frames refused so far because a stamp was too far ahead.</summary>
+    /// <summary>The total number of frames that were rejected because a timestamp was too far ahead.</summary>
     public long FramesTooFarAhead { get; init; }
 
-    /// <summary>Buckets found so far to differ where both nodes had seen the same writes.</summary>
+    /// <summary>The total number of buckets that differed between two nodes although both had seen the same writes.</summary>
     public long RepairsUnexplained { get; init; }
 
-    /// <summary>True while this node leaves.</summary>
+    /// <summary>True while this node is leaving its cluster.</summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>True when it leaves, and others have all that it held.</summary>
+    /// <summary>True if this node is leaving, has handed over all its data, and has no work in progress.</summary>
     public bool HasLeftNothing { get; init; }
 
-    /// <summary>Buckets held here that others own.</summary>
+    /// <summary>The number of buckets that are stored here but must be handed over to their owners.</summary>
     public int HandoffBuckets { get; init; }
 
-    /// <summary>How often one of those waits for an owner that is down.</summary>
+    /// <summary>The number of those handoffs that are waiting for an owner that is down.</summary>
     public int HandoffWaiting { get; init; }
 
-    /// <summary>Buckets handed over and dropped so far.</summary>
+    /// <summary>The total number of buckets that were handed over and then deleted here.</summary>
     public long BucketsHandedOver { get; init; }
 
-    /// <summary>Buckets that this node owns anew and may lack writes of.</summary>
+    /// <summary>The number of buckets that this node has newly become an owner of, and hasn't finished replicating.</summary>
     public int InitialSync { get; init; }
 
-    /// <summary>Frames dropped so far that found no room to wait.</summary>
+    /// <summary>The total number of frames that were dropped because the buffer for early frames was full.</summary>
     public long FramesWithoutRoom { get; init; }
 
-    /// <summary>Cells of a life of this node that was removed, seen by no owner in reach.</summary>
+    /// <summary>
+    /// The number of cells that this node stored before it was removed from its cluster, and that no reachable owner has.
+    /// </summary>
     public long LostCells { get; init; }
 
-    /// <summary>Of how many workflows those are.</summary>
+    /// <summary>The number of workflows that those lost cells belong to.</summary>
     public long LostWorkflows { get; init; }
 
-    /// <summary>What is left of workflows that were forgotten.</summary>
+    /// <summary>The number of tombstones, which record that a workflow has been deleted.</summary>
     public long Tombstones { get; init; }
 
-    /// <summary>Workflows forgotten so far by this node as their planner.</summary>
+    /// <summary>The total number of expired workflows that this node has deleted as their planner.</summary>
     public long WorkflowsCollected { get; init; }
 
-    /// <summary>Workflows refused so far as older than all that is known here.</summary>
+    /// <summary>
+    /// The total number of unknown workflows that were rejected because they are so old that they were probably deleted here already.
+    /// </summary>
     public long WorkflowsBelowFloor { get; init; }
 
-    /// <summary>Workflows kept aside so far since every other owner refuses them.</summary>
+    /// <summary>The total number of workflows that were quarantined because every other owner rejects them.</summary>
     public long WorkflowsSetAside { get; init; }
 
-    /// <summary>How far that up to which everybody was heard lies behind now.</summary>
+    /// <summary>The age of the low-water mark: the time up to which this node has received every member's writes.</summary>
     public TimeSpan FloorLag { get; init; }
 
-    /// <summary>The most writer ids in the context of one bucket.</summary>
+    /// <summary>The highest number of writer IDs in the causal context of any bucket.</summary>
     public int WritersMost { get; init; }
 
-    /// <summary>Entries of writer ids that were given up and forgotten here so far.</summary>
+    /// <summary>The total number of unused writer IDs that were removed from causal contexts here.</summary>
     public long WritersRetired { get; init; }
 
-    /// <summary>As it is now; only on the loop.</summary>
+    /// <summary>Takes a snapshot. Call this only on the loop's thread.</summary>
     public static StateSnapshot Of(StateKernel kernel, ReplicaCore replica, SchedulerCore scheduler, DiskWriter disk) => new(
         replica.WorkflowCount + replica.History.Workflows, replica.RunningCount, replica.CellCount, kernel.Durable, disk.LogBytes,
         replica.RingFingerprint, scheduler.Running, scheduler.IsDraining)

@@ -1,17 +1,17 @@
 namespace Swim.Node.Hosting;
 
-/// <summary>Bounds how many workflows a node follows for its clients at once.</summary>
+/// <summary>Limits the number of concurrent <c>WatchWorkflow</c> streams on a node. This class is thread-safe.</summary>
 internal sealed class WatchPlaces
 {
-    /// <summary>The bound.</summary>
+    /// <summary>The maximum number of concurrent watches.</summary>
     public const int Max = 1_000;
 
     private int _taken;
 
-    /// <summary>How many are taken.</summary>
+    /// <summary>The number of active watches.</summary>
     public int Taken => Math.Min(Max, Volatile.Read(ref _taken));
 
-    /// <summary>A place, given back by disposing of it; null when none is free.</summary>
+    /// <summary>Returns a permit that is released when it is disposed, or null if the limit has been reached.</summary>
     public IDisposable? Enter()
     {
         if (Interlocked.Increment(ref _taken) <= Max) return new Place(this);

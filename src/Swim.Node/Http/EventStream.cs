@@ -8,22 +8,25 @@ using Swim.Node.Calls;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// An answer of server-sent events (HTML Living Standard section 9.2), and of comments when there was nothing to tell for a while. It
-/// begins with the first of these, so that a refusal before it is still an HTTP status; a failure after it is the event <c>problem</c>.
+/// Writes an HTTP response as server-sent events (HTML Living Standard, section 9.2), with a comment as a keep-alive when there are no
+/// events for a while. The response starts only with the first event or comment, so an earlier failure still becomes an HTTP status. A
+/// later failure is sent as a <c>problem</c> event.
 /// </summary>
 internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
 {
-    /// <summary>Its content type.</summary>
+    /// <summary>The content type of the response.</summary>
     public const string ContentType = "text/event-stream";
 
     private const int ReconnectMs = 1_000;
     private long _reconnectMs = ReconnectMs;
 
-    /// <summary>True for the request of an EventSource.</summary>
+    /// <summary>Returns true if a request accepts an event stream, as a request from a browser's <c>EventSource</c> does.</summary>
     public static bool IsAskedFor(HttpRequest request) => HttpMethods.IsGet(request.Method)
         && request.Headers.Accept.Any(static accept => accept?.Contains(ContentType, StringComparison.OrdinalIgnoreCase) is true);
 
-    /// <summary>Tells all that comes, until its end. Throws the failure it ends with when nothing has been told.</summary>
+    /// <summary>
+    /// Writes all events until the channel completes. If the channel fails before anything has been written, its exception is thrown.
+    /// </summary>
     public async Task TellAsync(ChannelReader<ServerEvent> events, CancellationToken cancellation)
     {
         try
@@ -40,8 +43,8 @@ internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
     }
 
     /// <summary>
-    /// Ends the answer at once, and lets the client come again. An EventSource does so by itself after an answer that began well, while any other status ends it
-    /// for good.
+    /// Sends an empty but successful stream that tells the client when to reconnect. An <c>EventSource</c> reconnects automatically after a
+    /// successful response, whereas any other status stops it permanently.
     /// </summary>
     public Task PutOffAsync(Problem problem, CancellationToken cancellation)
     {
@@ -70,7 +73,7 @@ internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
         if (!response.HasStarted)
         {
             response.ContentType = ContentType;
-            // Proxies that gather answers would hold events back.
+            // A proxy that buffers responses would delay the events.
             response.Headers["X-Accel-Buffering"] = "no";
             text = string.Create(CultureInfo.InvariantCulture, $"retry: {_reconnectMs}\n\n{text}");
         }
@@ -80,12 +83,12 @@ internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
     }
 }
 
-/// <summary>One event. None of its parts may have a line break, which JSON on one line has not.</summary>
-/// <param name="Name">What a page listens for.</param>
-/// <param name="Id">Comes back as Last-Event-ID; empty: leaves the one before.</param>
-/// <param name="Data">Its JSON.</param>
+/// <summary>One server-sent event. None of its parts may contain a line break.</summary>
+/// <param name="Name">The event type that a client listens for.</param>
+/// <param name="Id">The ID that a reconnecting client sends as Last-Event-ID. If it is empty, the previous ID stays in effect.</param>
+/// <param name="Data">The payload, as JSON on one line.</param>
 internal sealed record ServerEvent(string Name, string Id, string Data)
 {
-    /// <summary>On the wire.</summary>
+    /// <summary>The event in its wire format.</summary>
     public string Text => $"event: {Name}\n{(Id.Length == 0 ? "" : $"id: {Id}\n")}data: {Data}\n\n";
 }

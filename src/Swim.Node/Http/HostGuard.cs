@@ -7,9 +7,9 @@ using Swim.Node.Configuration;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// Keeps web pages from a node that only this machine can reach. A page may let its own name stand for a loopback address (DNS rebinding); the browser then
-/// takes the node for a part of the page. So what arrives at such an address has to call it by a name that no page can have. The gRPC port needs no such
-/// guard: no browser speaks its protocol.
+/// Middleware that protects a node on a loopback address from DNS rebinding. In that attack, a web page makes its own host name resolve to
+/// a loopback address, so that the browser treats the node as the page's origin. A request to a loopback address must therefore use a host
+/// name that no website can have. The gRPC port needs no such protection, because no browser speaks its protocol.
 /// </summary>
 internal sealed class HostGuard(NodeOptions options)
 {
@@ -21,17 +21,17 @@ internal sealed class HostGuard(NodeOptions options)
         .. new NamespaceRules(options.HttpNamespace).Hosts.Select(static name => new StringSegment(name)),
     ];
 
-    /// <summary>Passes on what may pass.</summary>
+    /// <summary>Rejects the request if it uses a host name that isn't allowed.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        // Over HTTP/2 there is only gRPC. A request that names no host, as HTTP/1.0 allows, is of no browser.
+        // HTTP/2 carries only gRPC here. A request without a host, which HTTP/1.0 allows, doesn't come from a browser.
         var isGuarded = !HttpProtocol.IsHttp2(context.Request.Protocol) && IsLoopback(context.Connection.LocalIpAddress);
         if (!isGuarded || !context.Request.Host.HasValue || IsOurs(context.Request.Host)) return next(context);
         throw new HttpRefusal(StatusCodes.Status421MisdirectedRequest, "HOST_NOT_ALLOWED",
             $"The host name '{context.Request.Host.Host}' is not allowed here. Use localhost or an IP address, or start the node with --http-host {context.Request.Host.Host}.");
     }
 
-    // On a port that serves both families an IPv4 address comes in the form of the other.
+    // On a dual-stack port, an IPv4 address arrives as an IPv4-mapped IPv6 address.
     private static bool IsLoopback(IPAddress? address) => address is not null && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 
     private bool IsOurs(HostString host) => IPAddress.TryParse(host.Host, out _) || HostString.MatchesAny(host.Host.TrimEnd('.'), _names);

@@ -4,12 +4,15 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 
-/// <summary>An HTTP request as the services of the API see a call, so that both faces share them. Ends when the client goes.</summary>
+/// <summary>
+/// Adapts an HTTP request to gRPC's <c>ServerCallContext</c>, so that the HTTP API can call the same services as gRPC. Its token is
+/// cancelled when the client disconnects.
+/// </summary>
 internal sealed class HttpCall(HttpContext context, CancellationToken cancellation) : ServerCallContext
 {
     public HttpContext Http => context;
 
-    /// <summary>True where messages are to name the settings of an application, and not the options of <c>swim node</c>.</summary>
+    /// <summary>True if error messages should name the application's settings instead of the flags of <c>swim node</c>.</summary>
     public bool NamesSettings { get; init; }
 
     /// <summary>Returns a feature of the request behind any kind of call. A direct call has none.</summary>
@@ -36,7 +39,7 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
 
     protected override AuthContext AuthContextCore => field ??= new(null, []);
 
-    /// <summary>The headers of W3C Trace Context, of any kind of call; empty where one is missing.</summary>
+    /// <summary>Returns the W3C Trace Context headers of any kind of call. A missing header is an empty string.</summary>
     public static (string Parent, string State) TraceOf(ServerCallContext context)
     {
         if (context is DirectContext direct) return direct.Trace;

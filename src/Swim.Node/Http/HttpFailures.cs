@@ -4,7 +4,10 @@ using Microsoft.Net.Http.Headers;
 
 namespace Swim.Node.Http;
 
-/// <summary>Turns whatever ends an HTTP request early, in a route or before one is found, into a <see cref="Problem"/>.</summary>
+/// <summary>
+/// Middleware that converts every failure of an HTTP request, whether in a route or before routing, to a <see cref="Problem"/> response.
+/// gRPC calls pass through unchanged.
+/// </summary>
 internal static class HttpFailures
 {
     private const int ClientClosedRequest = 499;
@@ -31,7 +34,7 @@ internal static class HttpFailures
         }
         catch (Exception failure) when (context.RequestAborted.IsCancellationRequested && failure is OperationCanceledException or RpcException or IOException)
         {
-            // Nobody reads an answer; the status is for the metrics.
+            // The client has disconnected, so the status is only for the metrics.
             if (!context.Response.HasStarted) context.Response.StatusCode = ClientClosedRequest;
             return null;
         }
@@ -41,7 +44,7 @@ internal static class HttpFailures
         }
         catch (HttpRefusal refusal)
         {
-            // The audit trail reads it when the response starts.
+            // The audit trail reads this feature when the response starts.
             context.Features.Set(refusal);
             return Problem.Of(refusal.Status, refusal.Code, refusal.Message);
         }
@@ -51,7 +54,7 @@ internal static class HttpFailures
         }
     }
 
-    // What the router and the gRPC services leave without a body.
+    // Routing and the gRPC services set some error statuses without a body, so this method supplies one.
     private static Problem? BareStatusOf(HttpResponse response)
     {
         var isBare = response is { HasStarted: false, StatusCode: >= StatusCodes.Status400BadRequest, ContentType: null };
@@ -60,7 +63,7 @@ internal static class HttpFailures
             : OfStatus(response.StatusCode);
     }
 
-    /// <summary>What the server underneath refuses, in our words.</summary>
+    /// <summary>Returns the problem details for a status that Kestrel or routing has produced.</summary>
     public static Problem OfStatus(int status)
     {
         var (code, message) = status switch

@@ -3,36 +3,40 @@ using Microsoft.AspNetCore.Http;
 
 namespace Swim.Node.Http;
 
-/// <summary>One path and method of the HTTP port, as /openapi.json describes it.</summary>
-/// <param name="Method">GET, which stands for HEAD too, or POST.</param>
+/// <summary>Describes one path and method of the HTTP API, with everything that /openapi.json says about it.</summary>
+/// <param name="Method">The HTTP method: GET, which includes HEAD, or POST.</param>
 /// <param name="Pattern">The path, with its parameters in braces.</param>
-/// <param name="Summary">One sentence.</param>
+/// <param name="Summary">A one-sentence description.</param>
 internal record HttpOperation(string Method, string Pattern, string Summary)
 {
-    /// <summary>Gives the method of the protos that it stands for, if there is one.</summary>
+    /// <summary>Returns the gRPC method that the operation corresponds to. It is null for operations such as health probes.</summary>
     public Func<MethodDescriptor>? Describe { get; init; }
 
-    /// <summary>Its fields come from the path, the query and, where there is one, the body; null: it has none.</summary>
+    /// <summary>
+    /// The request message, whose fields come from the path, the query and the body. It is null if there is no gRPC method.
+    /// </summary>
     public MessageDescriptor? Request => Describe?.Invoke().InputType;
 
-    /// <summary>What it answers; null: text.</summary>
+    /// <summary>The response message, or null if the response is plain text.</summary>
     public MessageDescriptor? Response => Describe?.Invoke().OutputType;
 
-    /// <summary>Of the answer.</summary>
+    /// <summary>The content type of the response.</summary>
     public string ContentType { get; init; } = ProtoJson.ContentType;
 
-    /// <summary>True when the body is a document, or a request with one.</summary>
+    /// <summary>True if the body is a workflow document, or a request message that contains one.</summary>
     public bool TakesDocument { get; init; }
 
-    /// <summary>True when the body is the whole request as JSON: one list of entries.</summary>
+    /// <summary>True if the body is the whole request as JSON, which consists of a list of entries.</summary>
     public bool TakesEntries { get; init; }
 
-    /// <summary>Headers that it looks at, with what they mean.</summary>
+    /// <summary>The request headers that the operation reads, with their descriptions.</summary>
     public IReadOnlyList<(string Name, string Meaning)> Headers { get; init; } = [];
 
-    /// <summary>Statuses of success, with what they mean.</summary>
+    /// <summary>The statuses of successful responses, with their descriptions.</summary>
     public IReadOnlyList<(int Status, string Meaning)> Successes { get; init; } = [(StatusCodes.Status200OK, "The answer.")];
 
-    /// <summary>Statuses of refusals to be expected; each is a <see cref="Problem"/>, but of probes, which answer with text.</summary>
+    /// <summary>
+    /// The error statuses to expect. Each has a <see cref="Problem"/> as its body, except that health probes respond with text.
+    /// </summary>
     public IReadOnlyList<int> Refusals { get; init; } = [];
 }

@@ -1,11 +1,13 @@
 namespace Swim.Node.Http;
 
-/// <summary>A request that HTTP itself has an answer for, before any service is asked.</summary>
+/// <summary>
+/// The exception that rejects a request at the HTTP level, before any service is called. <c>HttpFailures</c> converts it to a response.
+/// </summary>
 internal sealed class HttpRefusal(int status, string code, string message) : Exception(message)
 {
     /// <summary>The HTTP status.</summary>
     public int Status => status;
 
-    /// <summary>As <see cref="V1.Error.Code"/>.</summary>
+    /// <summary>The error code, as in <see cref="V1.Error.Code"/>.</summary>
     public string Code => code;
 }

@@ -6,7 +6,10 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 
-/// <summary>An operation, who may call it, and what answers it. It is served and described from one record, so the two agree.</summary>
+/// <summary>
+/// An HTTP operation together with its access rule and its handler. The same record is used to serve the route and to describe it in
+/// /openapi.json, so the two always agree.
+/// </summary>
 internal sealed record HttpRoute : HttpOperation
 {
     public HttpRoute(HttpOperation operation, MethodRule rule, RequestDelegate handle) : base(operation) => (Rule, Handle) = (rule, handle);
@@ -17,14 +20,21 @@ internal sealed record HttpRoute : HttpOperation
 
     public string[] Methods => Method == HttpMethods.Get ? [HttpMethods.Get, HttpMethods.Head] : [Method];
 
-    /// <summary>What stands before <paramref name="route"/> in the request's path: nothing on the node's own port.</summary>
+    /// <summary>
+    /// Returns the part of the request's path that precedes <paramref name="route"/>. It is empty on the node's own port.
+    /// </summary>
     public static string BaseOf(HttpRequest request, string route) => PathSegments.Escaped(request)[..^route.Length];
 
-    /// <summary>Serves it on the node's own port, where the gate finds the rule at the endpoint.</summary>
+    /// <summary>
+    /// Maps the route on the node's own port. The rule is added to the endpoint's metadata, where the access check finds it.
+    /// </summary>
     public void Map(IEndpointRouteBuilder web) =>
         web.MapMethods(Pattern, Methods, ServeAsync).WithDisplayName(Rule.Name).WithMetadata(Rule);
 
-    /// <summary>A page of another origin may not act through the browser of somebody who can reach the node.</summary>
+    /// <summary>
+    /// Serves a request. A cross-origin request for a change is rejected, so that a web page can't act through the browser of someone who
+    /// can reach the node.
+    /// </summary>
     public Task ServeAsync(HttpContext context)
     {
         if (Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsOwn(origin, context.Request))
@@ -33,7 +43,8 @@ internal sealed record HttpRoute : HttpOperation
         return Handle(context);
     }
 
-    // Browsers say so themselves on https and localhost, and no page can set that header. It holds whatever a proxy makes of the host.
+    // Browsers send Sec-Fetch-Site over HTTPS and to localhost, and a page can't set that header. It stays valid even if a proxy rewrites
+    // the host.
     private static bool IsOwn(StringValues origin, HttpRequest request) => request.Headers["Sec-Fetch-Site"] is ["same-origin"]
         || (origin is [var text] && Uri.TryCreate(text, UriKind.Absolute, out var page)
             && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));

@@ -6,15 +6,15 @@ using Swim.Node.Calls;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// The header <c>Idempotency-Key</c> (draft-ietf-httpapi-idempotency-key-header): a string of structured fields (RFC 9651 section 3.3.3), in
-/// quotes. Without quotes the text is taken as it stands, since many clients send it so.
+/// Parses the <c>Idempotency-Key</c> header (draft-ietf-httpapi-idempotency-key-header). Its value should be a quoted structured-field
+/// string (RFC 9651, section 3.3.3). An unquoted value is accepted as it is, because many clients send it that way.
 /// </summary>
 internal static class IdempotencyKey
 {
     /// <summary>The header's name.</summary>
     public const string Header = "Idempotency-Key";
 
-    /// <summary>The key; null without the header. Throws INVALID_ARGUMENT.</summary>
+    /// <summary>Returns the key, or null if the header is absent. Throws INVALID_ARGUMENT if the header is malformed.</summary>
     public static string? Of(IHeaderDictionary headers) => headers[Header] switch
     {
         { Count: 0 } => null,

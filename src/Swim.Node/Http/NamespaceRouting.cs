@@ -4,17 +4,18 @@ using Swim.Node.Configuration;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// Finds the namespace of an HTTP request by the rules; the first that gives one counts. It grants nothing: the caller's token is
-/// checked against it as usual.
+/// Determines the namespace of an HTTP request from the rules of <c>--http-namespace</c>. The first rule that yields a namespace wins. This
+/// grants no access: the caller's token is checked against that namespace as usual.
 /// </summary>
 internal sealed class NamespaceRouting(NamespaceRules rules)
 {
     private const string Key = "swimNamespace";
     private const string AffinityHeader = "X-Cascade-Affinity";
 
+    /// <summary>Returns the namespace that the rules selected for a request, or null if they selected none.</summary>
     public static string? FoundIn(HttpContext context) => context.Items[Key] as string;
 
-    /// <summary>The route with the rules applied, and a copy below each path that carries a namespace.</summary>
+    /// <summary>Returns the route with the rules applied, plus a copy under each path prefix that contains a namespace.</summary>
     public IEnumerable<HttpRoute> Apply(HttpRoute route)
     {
         if (rules.All.Count == 0 || !route.Pattern.StartsWith("/v1/", StringComparison.Ordinal)) return [route];
@@ -24,7 +25,7 @@ internal sealed class NamespaceRouting(NamespaceRules rules)
             .Select(prefix => Ruled(route) with { Pattern = prefix + route.Pattern });
     }
 
-    /// <summary>The route with the rules applied, at its own path alone.</summary>
+    /// <summary>Returns the route with the rules applied, without adding any prefixed copies.</summary>
     public HttpRoute Ruled(HttpRoute route) => route with
     {
         Handle = context =>

@@ -8,10 +8,13 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 
-/// <summary>The OpenAPI 3.1 description of routes, made of the records they are served from and of the API's messages.</summary>
+/// <summary>
+/// Generates the OpenAPI 3.1 description of the HTTP API, from the same route records that serve it and from the protobuf descriptors of
+/// its messages.
+/// </summary>
 internal sealed class OpenApi
 {
-    // Problem is a message of the API already.
+    // The API already has a message named Problem.
     private const string ProblemName = "HttpProblem";
     private const string TokenMeaning = "A token of 'swim token user'. A node with --tls on needs it. Send it only by https.";
     private static readonly string[] OfTheBody = ["document", "format"];
@@ -22,20 +25,20 @@ internal sealed class OpenApi
     {
     }
 
-    /// <summary>The description of a node's own port, as JSON text.</summary>
+    /// <summary>Returns the description of a node's own HTTP port, as JSON.</summary>
     public static string Write(IReadOnlyList<HttpRoute> routes)
     {
         var document = DocumentOf(routes, "/");
         var bearer = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["description"] = TokenMeaning };
         document["components"]!["securitySchemes"] = new JsonObject { ["token"] = bearer };
-        // The empty one makes it optional: one description fits nodes with and without TLS.
+        // The empty requirement makes the token optional, so that one description fits nodes with and without TLS.
         document["security"] = new JsonArray(new JsonObject { ["token"] = new JsonArray() }, new JsonObject());
         foreach (var probe in routes.Where(static route => route.Rule.Audience == Audience.Probes))
             document["paths"]![probe.Pattern]!["get"]!["security"] = new JsonArray();
         return document.ToJsonString(Readable) + "\n";
     }
 
-    /// <summary>The same for routes in an application, which has its own way to log in.</summary>
+    /// <summary>Returns the description of the routes in an application, which has its own authentication.</summary>
     public static string Write(IReadOnlyList<HttpRoute> routes, string server) => DocumentOf(routes, server).ToJsonString(Readable) + "\n";
 
     private static JsonObject DocumentOf(IReadOnlyList<HttpRoute> routes, string server)
@@ -102,7 +105,7 @@ internal sealed class OpenApi
         return parameter;
     }
 
-    // Of an object, a generated client would send each member as a parameter of its own.
+    // A map is described as an array of strings. For an object, a generated client would send each entry as a separate parameter.
     private static JsonObject MapInQuery() => new()
     {
         ["type"] = "array",

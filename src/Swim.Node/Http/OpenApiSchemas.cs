@@ -3,23 +3,29 @@ using Google.Protobuf.Reflection;
 
 namespace Swim.Node.Http;
 
-/// <summary>JSON schemas (2020-12, as OpenAPI 3.1 has them) of the API's messages under the protobuf JSON mapping.</summary>
+/// <summary>
+/// Generates the JSON schemas (draft 2020-12, as in OpenAPI 3.1) of the API's messages under the protobuf JSON mapping. It collects each
+/// named schema for the <c>components</c> section, and returns a reference to it.
+/// </summary>
 internal sealed class OpenApiSchemas
 {
     private readonly SortedDictionary<string, JsonObject> _schemas = new(StringComparer.Ordinal);
     private readonly ProtoComments _comments = ProtoComments.Read();
 
-    /// <summary>All that were referred to, by name.</summary>
+    /// <summary>Returns all collected schemas, by name.</summary>
     public JsonObject ToJson() => new(_schemas.Select(static schema => KeyValuePair.Create(schema.Key, (JsonNode?)schema.Value)));
 
-    /// <summary>A schema of its own name.</summary>
+    /// <summary>Adds a named schema, and returns a reference to it.</summary>
     public JsonObject Add(string name, JsonObject schema)
     {
         if (!_schemas.TryAdd(name, schema) && !JsonNode.DeepEquals(_schemas[name], schema)) throw new InvalidOperationException($"Two schemas are called {name}.");
         return Reference(name);
     }
 
-    /// <summary>A message as a node writes it: every field that cannot be absent is there. More may come with later versions.</summary>
+    /// <summary>
+    /// Describes a message as a node writes it. Every field that can't be absent is required. Unknown fields are allowed, because later
+    /// versions may add some.
+    /// </summary>
     public JsonObject Answer(MessageDescriptor message)
     {
         if (_schemas.ContainsKey(message.Name)) return Reference(message.Name);
@@ -29,7 +35,10 @@ internal sealed class OpenApiSchemas
         return Reference(message.Name);
     }
 
-    /// <summary>A message as a client sends it: every field may be left out but <paramref name="required"/>, and no unknown one may be there.</summary>
+    /// <summary>
+    /// Describes a message as a client sends it. Every field except <paramref name="required"/> is optional, and unknown fields aren't
+    /// allowed.
+    /// </summary>
     public JsonObject Request(MessageDescriptor message, string required)
     {
         var schema = Described(new JsonObject { ["type"] = "object" }, message.Name);
@@ -39,14 +48,14 @@ internal sealed class OpenApiSchemas
         return Add(message.Name, schema);
     }
 
-    /// <summary>A field's value, without what it means.</summary>
+    /// <summary>Returns the schema of a field's value, without a description.</summary>
     public JsonObject Of(FieldDescriptor field)
     {
         if (field.IsMap) return new JsonObject { ["type"] = "object", ["additionalProperties"] = OfOne(field.MessageType.FindFieldByNumber(2)) };
         return field.IsRepeated ? new JsonObject { ["type"] = "array", ["items"] = OfOne(field) } : OfOne(field);
     }
 
-    /// <summary>What the proto files say of a field.</summary>
+    /// <summary>Returns a field's comment from the proto files.</summary>
     public string? MeaningOf(FieldDescriptor field) => _comments.Of(NameOf(field));
 
     private static string NameOf(FieldDescriptor field) => $"{field.ContainingType.Name}.{field.Name}";

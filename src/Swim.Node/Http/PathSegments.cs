@@ -33,7 +33,7 @@ internal static class PathSegments
         if (decoded == segment) return segment;
         var raw = Split((request.HttpContext.Features.Get<IHttpRequestFeature>()?.RawTarget ?? "").Split('?', 2)[0]);
         var sent = fromEnd <= raw.Length ? Uri.UnescapeDataString(raw[^fromEnd]) : "";
-        // They differ if middleware has rewritten the path.
+        // The raw path and the route value differ if middleware has rewritten the path.
         return WithSlashes(sent) == decoded ? sent : decoded;
     }
 

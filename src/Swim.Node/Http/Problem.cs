@@ -12,19 +12,19 @@ using Swim.Node.Calls;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// A failure as RFC 9457 says it: <c>status</c>, <c>title</c>, <c>detail</c>, and beside them the fields of <see cref="V1.Error"/>, which
-/// gRPC clients get in their trailer.
+/// An HTTP error response in the problem details format (RFC 9457). Besides <c>status</c>, <c>title</c> and <c>detail</c>, it has the
+/// fields of <see cref="V1.Error"/>, which gRPC clients get in a trailer.
 /// </summary>
 internal sealed record Problem(int Status, V1.Error Error)
 {
-    /// <summary>Its content type.</summary>
+    /// <summary>The content type of the response.</summary>
     public const string ContentType = "application/problem+json";
 
     private const int ClientClosedRequest = 499;
-    // No browser takes this type for a page, so quotes may stay readable.
+    // No browser renders this content type as a page, so quotes don't need to be escaped for HTML.
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>What a service refused.</summary>
+    /// <summary>Converts an error that a gRPC service has thrown.</summary>
     public static Problem Of(RpcException failure)
     {
         var error = failure.Trailers.GetValueBytes(ApiErrors.Trailer) is { } detail
@@ -33,11 +33,14 @@ internal sealed record Problem(int Status, V1.Error Error)
         return new Problem(StatusOf(failure.StatusCode, error.Retryable), error);
     }
 
-    /// <summary>What HTTP refused.</summary>
+    /// <summary>Creates a problem for a request that was rejected at the HTTP level.</summary>
     public static Problem Of(int status, string code, string message) =>
         new(status, new V1.Error { Code = code, Message = message, Retryable = status is StatusCodes.Status408RequestTimeout or StatusCodes.Status503ServiceUnavailable });
 
-    /// <summary>The HTTP status for a gRPC one. What is too large stays so, while a busy node asks for patience.</summary>
+    /// <summary>
+    /// Maps a gRPC status to an HTTP status. <c>ResourceExhausted</c> becomes 429 if a retry may succeed, and 413 if the request is simply
+    /// too large.
+    /// </summary>
     public static int StatusOf(StatusCode status, bool isRetryable) => status switch
     {
         StatusCode.InvalidArgument or StatusCode.FailedPrecondition or StatusCode.OutOfRange => StatusCodes.Status400BadRequest,
@@ -53,7 +56,7 @@ internal sealed record Problem(int Status, V1.Error Error)
         _ => StatusCodes.Status500InternalServerError,
     };
 
-    /// <summary>On one line.</summary>
+    /// <summary>Returns the problem as JSON on one line.</summary>
     public string Text()
     {
         var json = new JsonObject
@@ -72,7 +75,7 @@ internal sealed record Problem(int Status, V1.Error Error)
         return json.ToJsonString(Plain);
     }
 
-    /// <summary>The whole answer; nothing of it may have been sent.</summary>
+    /// <summary>Writes the problem as the whole response, which must not have started yet.</summary>
     public async Task WriteAsync(HttpContext context)
     {
         context.Response.StatusCode = Status;

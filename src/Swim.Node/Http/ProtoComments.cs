@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// What the proto files of the API say about their messages and fields, for descriptions: compiled descriptors have lost it. Knows the
-/// style of these files, one declaration on a line, and nothing more of the language.
+/// Extracts the comments of messages and fields from the API's embedded proto files, for the OpenAPI description. Compiled descriptors
+/// don't contain comments. This isn't a full parser: it relies on those files having one declaration per line.
 /// </summary>
 internal sealed partial class ProtoComments
 {
@@ -16,7 +16,7 @@ internal sealed partial class ProtoComments
     {
     }
 
-    /// <summary>Of the files that were built into this assembly.</summary>
+    /// <summary>Reads the proto files that are embedded in this assembly.</summary>
     public static ProtoComments Read()
     {
         var comments = new ProtoComments();
@@ -29,7 +29,10 @@ internal sealed partial class ProtoComments
         return comments;
     }
 
-    /// <summary>The comment on a message or enumeration, or, with a dot, on a field or value of it; null when there is none.</summary>
+    /// <summary>
+    /// Returns the comment of a message or an enum, or of a member if the name has the form <c>Type.member</c>. Returns null if there is
+    /// none.
+    /// </summary>
     public string? Of(string name) => _texts.GetValueOrDefault(name);
 
     private void Add(string line)

@@ -10,19 +10,22 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 
-/// <summary>Bodies that carry a workflow document: the document itself as YAML or JSON, or a request message as JSON, told by its member <c>document</c>.</summary>
+/// <summary>
+/// Reads the bodies of HTTP API requests. A body that carries a workflow is either the document itself, in YAML or JSON, or a JSON request
+/// message, which is recognized by its <c>document</c> property.
+/// </summary>
 internal static class RequestBody
 {
-    /// <summary>The largest body, as of a gRPC message.</summary>
+    /// <summary>The maximum size of a body, which is the same as for a gRPC message.</summary>
     public const int BytesMax = 40 << 20;
 
     private const string DocumentField = "document";
 
-    /// <summary>What is taken, and the format each type means; the first two are the ones to use.</summary>
+    /// <summary>The accepted media types, with the document format of each. The first two are the preferred ones.</summary>
     public static IReadOnlyList<(string MediaType, string Format)> MediaTypes { get; } =
         [("application/yaml", "yaml"), ("application/json", "json"), ("application/x-yaml", "yaml"), ("text/yaml", "yaml"), ("text/x-yaml", "yaml")];
 
-    /// <summary>Reads the body into <paramref name="fields"/>. Throws what the client must be told.</summary>
+    /// <summary>Reads a document or a request message into <paramref name="fields"/>. Throws an API error if the body is invalid.</summary>
     public static async Task ReadAsync(HttpRequest request, RequestFields fields)
     {
         var format = FormatOf(request);
@@ -38,14 +41,16 @@ internal static class RequestBody
         if (!request.Query["format"].ToString().StartsWith(format, StringComparison.Ordinal)) fields.Set("format", format);
     }
 
-    /// <summary>Refuses a body where none is looked at: what stands in it would else be lost silently.</summary>
+    /// <summary>
+    /// Rejects a request that has a body although its route doesn't read one. The body's content would otherwise be silently ignored.
+    /// </summary>
     public static void RefuseAny(HttpRequest request)
     {
         if (HasBody(request))
             throw ApiErrors.Invalid("This path accepts no body. Put the fields into the query.");
     }
 
-    /// <summary>Puts a JSON body, if there is one, into a field as it is.</summary>
+    /// <summary>Stores a JSON body, if there is one, in a field without parsing it.</summary>
     public static async Task ReadJsonAsync(HttpRequest request, RequestFields fields, string field)
     {
         if (!HasBody(request)) return;
@@ -95,7 +100,8 @@ internal static class RequestBody
         using var bytes = new MemoryStream();
         var piece = new byte[16 << 10];
         var counted = request.HttpContext.Features.Get<Transfer>();
-        // Counted here too: in an application the server's limit may be fixed already, or a middleware may unpack the body.
+        // The size is checked here too. In an application, the server's limit may already be read-only, or middleware may decompress the
+        // body.
         while (await request.Body.ReadAsync(piece, request.HttpContext.RequestAborted).ConfigureAwait(false) is > 0 and var length)
         {
             counted?.EndWait(length);
@@ -109,7 +115,7 @@ internal static class RequestBody
         return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var fault) ?? throw ApiErrors.Invalid($"The body {fault}.");
     }
 
-    // Broken JSON is left to the reader of documents, which names the place.
+    // Returns null unless the body is a request message. Malformed JSON is left to the document parser, which reports the error's position.
     private static JsonObject? MessageOf(string text)
     {
         var utf8 = Encoding.UTF8.GetBytes(text);
@@ -121,7 +127,7 @@ internal static class RequestBody
             : null;
     }
 
-    // Builds no tree.
+    // Looks for a top-level `document` property without building a tree, because the body is too large to parse.
     private static bool IsMessage(byte[] utf8)
     {
         var reader = new Utf8JsonReader(utf8);

@@ -9,18 +9,19 @@ using Swim.Node.Configuration;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// A request message gathered from path, query, headers and body: each field by its name in the proto file or its JSON name, each value
-/// by the protobuf JSON mapping. Throws INVALID_ARGUMENT that names the field.
+/// Fills a protobuf request message from the parts of an HTTP request: the path, the query, headers and the body. A field can have its
+/// proto name or its JSON name, and values follow the protobuf JSON mapping. An invalid value throws INVALID_ARGUMENT with the field's
+/// name.
 /// </summary>
 internal sealed class RequestFields(IMessage message)
 {
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default);
     private readonly Dictionary<string, JsonNode?> _given = new(StringComparer.Ordinal);
 
-    /// <summary>True when the field has a value already.</summary>
+    /// <summary>Returns true if the field already has a value.</summary>
     public bool Has(string name) => _given.ContainsKey(name);
 
-    /// <summary>Sets a field. The same value twice is well; two different ones are refused.</summary>
+    /// <summary>Sets a field. Setting the same value twice is allowed, but two different values are rejected.</summary>
     public void Set(string name, JsonNode? value)
     {
         var field = FieldOf(name);
@@ -35,7 +36,7 @@ internal sealed class RequestFields(IMessage message)
         _given[field.Name] = value;
         if (field is { FieldType: FieldType.String, IsRepeated: false } && value?.GetValueKind() == JsonValueKind.String)
         {
-            // As the mapping would, but without another three copies of a long document.
+            // This has the same result as the JSON parser, but avoids three more copies of a long document.
             field.Accessor.SetValue(message, value.GetValue<string>());
             return;
         }
@@ -57,7 +58,7 @@ internal sealed class RequestFields(IMessage message)
         }
     }
 
-    /// <summary>Sets a field from text: of the query, the path or a header.</summary>
+    /// <summary>Sets a field from the text of a query parameter, a path segment or a header.</summary>
     public void SetText(string name, IReadOnlyList<string?> values)
     {
         var field = FieldOf(name);
@@ -95,7 +96,8 @@ internal sealed class RequestFields(IMessage message)
         _ => "a whole number in range",
     };
 
-    // The mapping takes numbers as text, but neither truth values nor names in another case.
+    // The protobuf JSON parser accepts numbers as strings, but not Boolean values as strings or enum names in lowercase, so those are
+    // converted here.
     private static JsonNode ValueOf(FieldDescriptor field, string text) => field.FieldType switch
     {
         FieldType.Bool when text.Length == 0 => true,
@@ -106,6 +108,6 @@ internal sealed class RequestFields(IMessage message)
         _ => text,
     };
 
-    // In a query a plus sign means a space, so both alphabets are taken, and the spaces that were plus signs.
+    // Accepts both Base64 alphabets. In a query, an unescaped plus sign arrives as a space, so spaces are converted back.
     private static string Base64Of(string text) => text.Replace(' ', '+').Replace('-', '+').Replace('_', '/');
 }

@@ -8,19 +8,20 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 namespace Swim.Node.Http;
 
 /// <summary>
-/// Gives the refusals of the server underneath a body as any other has: requests that no part of ours ever sees, since their first line or their headers
-/// cannot be read. The server announces each of them while nothing of the answer has been sent.
+/// Adds a problem details body to the responses with which Kestrel rejects a malformed request line or malformed headers. Such requests
+/// never reach any middleware. Kestrel raises a diagnostic event for each one before it starts the response, and this class handles that
+/// event.
 /// </summary>
 internal sealed class ServerRefusals : IObserver<KeyValuePair<string, object?>>
 {
     private const string Announcement = "Microsoft.AspNetCore.Server.Kestrel.BadRequest";
 
-    /// <summary>Listens to the server that announces by <paramref name="source"/>, as long as that lives.</summary>
+    /// <summary>Subscribes to a web server's diagnostic events for the lifetime of <paramref name="source"/>.</summary>
     public static void AddTo(DiagnosticListener source) => source.Subscribe(new ServerRefusals(), static name => name == Announcement);
 
     public void OnNext(KeyValuePair<string, object?> news)
     {
-        // Over HTTP/2 the connection is shared with other calls.
+        // An HTTP/2 connection is shared with other calls, so raw bytes must not be written to it.
         if (news.Value is not IFeatureCollection features || features.Get<IHttp2StreamIdFeature>() is not null) return;
         if (features.Get<IHttpResponseFeature>() is not { HasStarted: false } response) return;
         if (features.Get<IHttpResponseBodyFeature>() is not { } answer || features.Get<IConnectionTransportFeature>() is not { } connection) return;
@@ -28,7 +29,8 @@ internal sealed class ServerRefusals : IObserver<KeyValuePair<string, object?>>
         response.Headers.ContentType = Problem.ContentType;
         response.Headers.ContentLength = body.Length;
         response.Headers.Connection = "close";
-        // There is no body to write to before a request has been read: after the headers it goes to the connection, which ends with it.
+        // The response has no usable body stream before a request has been parsed. So the headers are sent first, and the body is written
+        // directly to the connection, which then closes.
         if (!answer.StartAsync().IsCompletedSuccessfully) return;
         connection.Transport.Output.Write(body);
         _ = connection.Transport.Output.FlushAsync().AsTask();

@@ -6,7 +6,10 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Counts each call once it has ended, by its route's pattern, never by the path that was asked for.</summary>
+/// <summary>
+/// Middleware that counts each finished API call by route and status. It uses the route's pattern and never the requested path, so that
+/// clients can't create new metric series.
+/// </summary>
 internal sealed class ApiCallMeter(NodeMetrics metrics)
 {
     private const string StatusTrailer = "grpc-status";
@@ -27,7 +30,7 @@ internal sealed class ApiCallMeter(NodeMetrics metrics)
     {
         if (context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) is not true)
             return context.Response.StatusCode.ToString(CultureInfo.InvariantCulture);
-        // An answer without a body carries its status as a header.
+        // A gRPC response without a message carries its status in a header instead of a trailer.
         var trailer = context.Features.Get<IHttpResponseTrailersFeature>()?.Trailers[StatusTrailer].ToString();
         var text = string.IsNullOrEmpty(trailer) ? context.Response.Headers[StatusTrailer].ToString() : trailer;
         return Enum.TryParse<StatusCode>(text, out var code) && Enum.IsDefined(code) ? code.ToString() : nameof(StatusCode.Aborted);

@@ -3,12 +3,13 @@ using System.Diagnostics.Metrics;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// Counts the connections to the TCP ports that ended by a fault, by its kind as the server's meter names it: bytes that are no HTTP
-/// (<c>invalid_request_line</c>, <c>invalid_handshake</c>, ...), too slow a sender, a reset. The server tells of them nowhere else.
+/// Counts the connections to the node's TCP ports that ended with an error, such as bytes that aren't HTTP (<c>invalid_request_line</c>,
+/// <c>invalid_handshake</c>), a sender that is too slow, or a reset. It listens to Kestrel's metrics, because Kestrel reports these errors
+/// nowhere else.
 /// </summary>
 internal sealed class ConnectionFaults : IDisposable
 {
-    /// <summary>How the names of its counters begin.</summary>
+    /// <summary>The prefix of the counters' names, which is followed by Kestrel's name for the error.</summary>
     public const string Prefix = "connection_fault_";
 
     private const string Instrument = "kestrel.connection.duration";
@@ -17,7 +18,9 @@ internal sealed class ConnectionFaults : IDisposable
     private readonly MeterListener _listener = new();
     private readonly Counters _counters;
 
-    /// <summary>Listens to the server whose meters come from <paramref name="meters"/>, and to no other of this process.</summary>
+    /// <summary>
+    /// Listens only to the server whose meters come from <paramref name="meters"/>, and ignores other servers in the process.
+    /// </summary>
     public ConnectionFaults(IMeterFactory meters, Counters counters)
     {
         _counters = counters;

@@ -5,8 +5,8 @@ using System.Text;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// The characters that a terminal would obey rather than show, and those that turn the direction of writing. Line feeds and tabs are
-/// not among them.
+/// Escapes the characters that a terminal would interpret instead of displaying, and those that change the direction of text. This keeps
+/// user input from manipulating logs and console output. Line feeds and tabs aren't escaped.
 /// </summary>
 internal static class ControlCharacters
 {
@@ -18,7 +18,7 @@ internal static class ControlCharacters
 
     public static bool Has(Rune rune) => rune.IsBmp && All.Contains((char)rune.Value);
 
-    /// <summary>With each of them written as in a JSON string. So JSON stays valid, and keeps its value.</summary>
+    /// <summary>Replaces each such character with its JSON escape sequence. JSON text therefore stays valid and keeps its value.</summary>
     public static string Escape(string text)
     {
         if (!text.AsSpan().ContainsAny(All)) return text;

@@ -2,7 +2,10 @@ using System.Collections.Concurrent;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Named counts of what a node did and dropped; only grow.</summary>
+/// <summary>
+/// A thread-safe set of named counters for a node's internal events, such as dropped messages. The counters only increase, and appear in
+/// the node's status and metrics.
+/// </summary>
 internal sealed class Counters
 {
     private readonly ConcurrentDictionary<string, long> _counts = new(StringComparer.Ordinal);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines about where a node keeps its data, and how it finds its cluster.</summary>
+/// <summary>The log events about a node's deployment: its data directory, its settings, and how it finds its cluster.</summary>
 internal sealed partial class DeploymentLog(ILogger logger)
 {
     [LoggerMessage(1080, LogLevel.Information,

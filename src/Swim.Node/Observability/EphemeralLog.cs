@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines about nodes without a disk.</summary>
+/// <summary>The log events about ephemeral nodes, which have no persistent disk.</summary>
 internal sealed partial class EphemeralLog(ILogger logger)
 {
     [LoggerMessage(1047, LogLevel.Information, "This node is ephemeral: it hands its data over before it stops, for at most {Seconds} s")]

@@ -4,7 +4,10 @@ using Swim.Core.Contract;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Stages, failures, breakers, undos and skipped occurrences on this planner. Some labels hold users' strings.</summary>
+/// <summary>
+/// The metrics for the workflows that this node plans: durations of stages and workflows, failed attempts, circuit breakers, compensations
+/// and skipped schedule occurrences. Some labels contain users' strings, so the number of their values is limited.
+/// </summary>
 internal sealed class FailureMetrics(Meter meter)
 {
     private const string Other = "other";
@@ -26,7 +29,7 @@ internal sealed class FailureMetrics(Meter meter)
     private readonly Counter<long> _skipped = meter.CreateCounter<long>(
         "swim_schedule_skipped_total", description: "Occurrences of schedules that had no run, by reason.");
 
-    // A metric has at most 256 series, and a category has three.
+    // A metric has at most 256 series, and each breaker category has three, one per state.
     private readonly KeptValues<string> _stageIds = new(100), _categories = new(80);
     private readonly KeptValues<int> _lengths = new(100);
     private readonly KeptValues<(string, string)> _errors = new(100);
@@ -65,7 +68,7 @@ internal sealed class FailureMetrics(Meter meter)
         _breakers.Add(
             1, NodeMetrics.Label("category", _categories.Keeps(category) ? category : Other), NodeMetrics.Label("to", $"{state}"));
 
-    /// <summary>The first so many values of a label.</summary>
+    /// <summary>Admits the first distinct values of a label, up to a maximum. The caller reports later values as "other".</summary>
     private sealed class KeptValues<T>(int max)
     {
         private readonly HashSet<T> _values = [];

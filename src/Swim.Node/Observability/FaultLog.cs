@@ -3,22 +3,26 @@ using Swim.Client;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Tells of exceptions in work that nobody waits for, or whose failure must not keep the next step from running.</summary>
+/// <summary>
+/// Logs exceptions from background work that nothing awaits, and from steps whose failure must not prevent the next step.
+/// </summary>
 internal sealed partial class FaultLog(ILogger logger)
 {
     private readonly RecentNames _told = new();
 
-    /// <summary>Takes over if the work ran out of memory, since the node can't go on without its background loops.</summary>
+    /// <summary>
+    /// If set, handles an out-of-memory failure instead of the log, because the node can't continue without its background loops.
+    /// </summary>
     public Action<Exception>? OnOutOfMemory { get; set; }
 
-    /// <summary>Once a minute for each kind of work, since most of it is repeated.</summary>
+    /// <summary>Logs an exception, at most once a minute for each kind of work, because most work is retried.</summary>
     public void Tell(string work, Exception fault)
     {
         if (OnOutOfMemory is { } fail && OutOfMemory.Caused(fault)) fail(fault);
         else if (_told.TryAdd(work)) Failed(work, fault.Message, fault);
     }
 
-    /// <summary>Runs <paramref name="step"/>, and tells what it throws.</summary>
+    /// <summary>Runs <paramref name="step"/>, and logs any exception that it throws.</summary>
     public void Try(string work, Action step)
     {
         try
@@ -31,7 +35,7 @@ internal sealed partial class FaultLog(ILogger logger)
         }
     }
 
-    /// <summary>Runs <paramref name="step"/>, and tells what it throws. The task never fails.</summary>
+    /// <summary>Runs <paramref name="step"/>, and logs any exception that it throws. The returned task never faults.</summary>
     public async Task TryAsync(string work, Func<Task> step)
     {
         try

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines of the node's log about its files, and about a restore.</summary>
+/// <summary>The log events about history files, which archive finished workflows, and about disk space, recovery and restores.</summary>
 internal sealed partial class HistoryLog(ILogger logger)
 {
     [LoggerMessage(1050, LogLevel.Warning, "A history file could not be written, read or deleted. The node tries again later: {Reason}")]

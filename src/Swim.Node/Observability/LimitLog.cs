@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines of the node's log about loops that stand still, and about memory.</summary>
+/// <summary>The log events about stalls, quarantined workflows and memory limits.</summary>
 internal sealed partial class LimitLog(ILogger logger)
 {
     [LoggerMessage(1040, LogLevel.Critical, "The {Loop} loop has stood still for {Seconds} s, {Where}. Other nodes take over")]

@@ -3,7 +3,7 @@ using Swim.Core.Storage;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The node's log and the disk it lies on.</summary>
+/// <summary>The metrics of the node's write-ahead log, its checkpoints and its disk.</summary>
 internal sealed class LogMetrics
 {
     private static readonly KeyValuePair<string, object?> Completed = NodeMetrics.Label("result", "completed");
@@ -40,7 +40,7 @@ internal sealed class LogMetrics
         _damagedPlaces.Add(0);
     }
 
-    /// <summary>A batch became durable.</summary>
+    /// <summary>Records a batch of log records that has become durable.</summary>
     public void Flushed(int records, long bytes, TimeSpan took)
     {
         _records.Add(records);
@@ -48,17 +48,19 @@ internal sealed class LogMetrics
         _flush.Record(took.TotalSeconds);
     }
 
-    /// <summary>A file's data was synced.</summary>
+    /// <summary>Records the duration of one file sync.</summary>
     public void Synced(TimeSpan took) => _sync.Record(took.TotalSeconds);
 
-    /// <summary>A piece of a checkpoint was dealt with; counts where it ends one.</summary>
+    /// <summary>
+    /// Records the outcome of writing a checkpoint piece. Only a piece that completes or abandons the checkpoint is counted.
+    /// </summary>
     public void CheckpointStep(CheckpointStep step)
     {
         if (step == Swim.Core.Storage.CheckpointStep.Completed) _checkpoints.Add(1, Completed);
         if (step == Swim.Core.Storage.CheckpointStep.GivenUp) _checkpoints.Add(1, GivenUp);
     }
 
-    /// <summary>So many buckets of the checkpoint and places of the log could not be read.</summary>
+    /// <summary>Records how many buckets of the checkpoint, and how many ranges of the log, were unreadable at startup.</summary>
     public void Damaged(int buckets, int places)
     {
         _damaged.Add(buckets);

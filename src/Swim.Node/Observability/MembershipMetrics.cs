@@ -4,7 +4,9 @@ using Swim.Core.Membership;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Who is there, as this node comes to believe it.</summary>
+/// <summary>
+/// The metrics of the membership protocol: probe and round-trip times, and the changes of member states that this node observes.
+/// </summary>
 internal sealed class MembershipMetrics(Meter meter)
 {
     private readonly Histogram<double> _probes =
@@ -30,7 +32,7 @@ internal sealed class MembershipMetrics(Meter meter)
 
     public void RingChanged() => _rings.Add(1);
 
-    /// <summary>The membership core said something.</summary>
+    /// <summary>Updates the metrics for a notice from the membership core.</summary>
     public void On(Notice notice)
     {
         switch (notice)

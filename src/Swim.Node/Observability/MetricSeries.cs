@@ -5,10 +5,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Observability;
 
-/// <summary>All series of one instrument, which has two labels at most. From any thread.</summary>
+/// <summary>
+/// Aggregates the measurements of one instrument into Prometheus time series, one for each combination of label values. An instrument can
+/// have at most two labels. This class is thread-safe.
+/// </summary>
 internal sealed class MetricSeries(Instrument instrument)
 {
-    /// <summary>Series of one instrument; more are left out, for a label that grows must not fill the memory.</summary>
+    /// <summary>
+    /// The maximum number of series. Further series are dropped, so that a label with unbounded values can't exhaust the memory.
+    /// </summary>
     public const int SeriesMax = 256;
 
     private const int LabelsMax = 2;
@@ -17,11 +22,12 @@ internal sealed class MetricSeries(Instrument instrument)
     private readonly bool _isSum = instrument.GetType().GetGenericTypeDefinition() == typeof(Counter<>);
     private readonly Lock _gate = new();
 
-    // By the values of the labels, so that their text is made once; an instrument always gives its labels in the same order.
+    // Both dictionaries hold the same arrays. This one is keyed by the label values, so that the labels are formatted only once. An
+    // instrument always passes its labels in the same order.
     private readonly Dictionary<(string First, string Second), double[]> _cells = [];
     private readonly SortedDictionary<string, double[]> _texts = new(StringComparer.Ordinal);
 
-    /// <summary>Takes in one measurement.</summary>
+    /// <summary>Records one measurement.</summary>
     public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
         lock (_gate)
@@ -38,7 +44,7 @@ internal sealed class MetricSeries(Instrument instrument)
         lock (_gate) GetOrAdd(labels);
     }
 
-    /// <summary>Forgets what an observable instrument told last time, so that a value it no longer tells is not told again.</summary>
+    /// <summary>Clears the values of an observable instrument, so that a series that it no longer reports disappears.</summary>
     public void Refresh()
     {
         if (!instrument.IsObservable) return;
@@ -49,7 +55,7 @@ internal sealed class MetricSeries(Instrument instrument)
         }
     }
 
-    /// <summary>Writes them as the text format does, ordered by their labels.</summary>
+    /// <summary>Writes all series in the Prometheus text format, sorted by their labels.</summary>
     public void Write(StringBuilder text)
     {
         text.Append(CultureInfo.InvariantCulture, $"# HELP {instrument.Name} {instrument.Description}\n# TYPE {instrument.Name} {Kind}\n");
@@ -73,7 +79,7 @@ internal sealed class MetricSeries(Instrument instrument)
         var key = (ValueOf(labels, 0), ValueOf(labels, 1));
         if (_cells.TryGetValue(key, out var cells)) return cells;
         if (_cells.Count >= SeriesMax) return null;
-        // Of a histogram: a count for each bound, then the count of all, then their sum.
+        // A histogram stores a cumulative count for each bucket boundary, followed by the total count and the sum.
         return _cells[key] = _texts[TextOf(labels)] = new double[_isHistogram ? Bounds.Length + 2 : 1];
     }
 

@@ -13,39 +13,42 @@ using Swim.Node.Sealing;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The node's log: what cores notify, and what the host meets. What happens to workflows is in <see cref="WorkLog"/>.</summary>
+/// <summary>
+/// The log events of a node. It defines the general events, provides the logs for each area, and converts the notices of the state machines
+/// to log entries. Events about individual workflows are in <see cref="WorkLog"/>.
+/// </summary>
 internal sealed partial class NodeLog(ILogger logger)
 {
     private readonly SkipLog _skips = new(logger);
 
-    /// <summary>The lines about workflows and their tasks.</summary>
+    /// <summary>The events about workflows and their tasks.</summary>
     public WorkLog Work { get; } = new(logger);
 
-    /// <summary>The lines about elastic pools and MCP servers.</summary>
+    /// <summary>The events about worker pools and MCP servers.</summary>
     public PoolLog Pools { get; } = new(logger);
 
-    /// <summary>The lines about TLS.</summary>
+    /// <summary>The events about TLS.</summary>
     public SecurityLog Security { get; } = new(logger);
 
-    /// <summary>The lines about stalls and memory.</summary>
+    /// <summary>The events about stalls and memory.</summary>
     public LimitLog Limits { get; } = new(logger);
 
-    /// <summary>The lines about slow clients.</summary>
+    /// <summary>The events about slow clients.</summary>
     public TransferLog Transfers { get; } = new(logger);
 
-    /// <summary>The lines about history files.</summary>
+    /// <summary>The events about history files.</summary>
     public HistoryLog History { get; } = new(logger);
 
-    /// <summary>The lines about nodes without a disk.</summary>
+    /// <summary>The events about ephemeral nodes.</summary>
     public EphemeralLog Ephemeral { get; } = new(logger);
 
-    /// <summary>The lines about the data directory and about finding the cluster.</summary>
+    /// <summary>The events about the data directory and about finding the cluster.</summary>
     public DeploymentLog Deployment { get; } = new(logger);
 
-    /// <summary>The lines about exceptions that do not stop the node.</summary>
+    /// <summary>The events about exceptions that don't stop the node.</summary>
     public FaultLog Faults { get; } = new(logger);
 
-    /// <summary>Something a core wants the operator to know.</summary>
+    /// <summary>Logs a notice. The state machines have no logger, so they report events to their host as notices.</summary>
     public void Notice(Notice notice)
     {
         switch (notice)
@@ -180,7 +183,7 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1023, LogLevel.Information, "Membership packets are encrypted with key {Primary}; {Keys} keys can decrypt them")]
     public partial void Sealing(int keys, string primary);
 
-    /// <summary>The keys were changed while the node ran.</summary>
+    /// <summary>Logs that the cluster keys were changed while the node was running.</summary>
     public void KeysChanged(KeyRing ring, bool isSaved)
     {
         KeysChanged(ring.Keys.Count, ring.Primary.Fingerprint);

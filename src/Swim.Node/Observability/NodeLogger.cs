@@ -5,13 +5,15 @@ using Swim.Node.Configuration;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// Every line of a node passes here. It gets the field Node: several nodes may share a process, and many a place where logs are kept.
-/// That is not a scope, which would belong to a flow of calls: the node's loops have threads of their own. And it loses its
-/// <see cref="ControlCharacters"/>, since codes, names and messages in it come from users.
+/// A logger decorator for all of a node's log entries. It adds the field <c>Node</c>, because several nodes may share a process or a log
+/// store. It also escapes <see cref="ControlCharacters"/>, because error codes, names and messages come from users.
 /// </summary>
+/// <remarks>
+/// The field isn't added through a logging scope. A scope follows an asynchronous flow, whereas the node's loops run on their own threads.
+/// </remarks>
 internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 {
-    /// <summary>True in an application, which has settings in place of flags.</summary>
+    /// <summary>True in an application, where messages should name configuration keys instead of the flags of <c>swim node</c>.</summary>
     public bool NamesSettings { get; init; }
 
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => inner.BeginScope(state);
@@ -28,7 +30,8 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
         }
         catch (AggregateException)
         {
-            // A provider of the application has thrown, and the others have the line. That must not end the loop that wrote it.
+            // One of the application's providers has thrown, and the other providers have received the entry. That must not stop the loop
+            // that logged it.
         }
     }
 
@@ -51,7 +54,7 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 
         public int Count => _fields.Count + 1;
 
-        // Some providers make their own text of the fields.
+        // String fields are rewritten too, because some providers format their own text from the fields.
         public KeyValuePair<string, object?> this[int index] => index == 0 ? new("Node", node)
             : _fields[index - 1] is { Value: string text } field ? new(field.Key, Word(text))
             : _fields[index - 1];

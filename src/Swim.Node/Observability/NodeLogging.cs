@@ -6,13 +6,13 @@ using Swim.Node.Configuration;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Where a node's log goes, and in which form.</summary>
+/// <summary>Configures the logging of a standalone node, and creates the loggers for any node.</summary>
 internal static class NodeLogging
 {
     private const string Category = "Swim.Node";
     private const string TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ";
 
-    /// <summary>To standard error as the options say, and to <see cref="NodeOptions.LogTo"/>.</summary>
+    /// <summary>Sends log entries to standard error in the configured format, and to <see cref="NodeOptions.LogTo"/>.</summary>
     public static void Configure(ILoggingBuilder logging, NodeOptions options)
     {
         logging.ClearProviders();
@@ -21,19 +21,19 @@ internal static class NodeLogging
         logging.Services.Configure<ConsoleLoggerOptions>(static console =>
         {
             console.LogToStandardErrorThreshold = LogLevel.Trace;
-            // Whoever reads standard error slowly must not hold up the loops; the logger says how many lines it dropped.
+            // A slow reader of standard error must not block the node's loops. The logger reports how many entries it has dropped.
             console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
         });
         logging.SetMinimumLevel(options.LogLevel).AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None)
-            // That a node is not ready yet is no failure.
+            // A node that isn't ready yet hasn't failed, so its health checks aren't logged.
             .AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None).AddFilter("Grpc", LogLevel.Critical);
     }
 
-    /// <summary>The log of the node <paramref name="self"/>.</summary>
+    /// <summary>Creates the log for the node <paramref name="self"/>.</summary>
     public static NodeLog LogOf(ILoggerFactory loggers, NodeId self, bool isInApplication = false) =>
         new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()) { NamesSettings = isInApplication });
 
-    /// <summary>The log of a node that has not read its identity yet.</summary>
+    /// <summary>Creates a log for a node that hasn't read its identity yet.</summary>
     public static DeploymentLog BeforeStart(ILoggerFactory loggers) => new(new NodeLogger(loggers.CreateLogger(Category), ""));
 
     public static RestartLog OfRestarts(ILoggerFactory loggers, NodeId self) =>

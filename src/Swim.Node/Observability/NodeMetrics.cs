@@ -3,8 +3,8 @@ using System.Diagnostics.Metrics;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// What one node measures, on the meter <see cref="MeterName"/>. Names are those of the text that Prometheus scrapes. No label
-/// takes its values from outside: each has a small, fixed set. Every metric is in a table of docs/reference/metrics.md.
+/// The metrics of one node, on the meter <see cref="MeterName"/>. The instruments have their Prometheus names. Every label has a small,
+/// bounded set of values. Each metric must be listed in docs/reference/metrics.md.
 /// </summary>
 internal sealed class NodeMetrics
 {
@@ -29,22 +29,25 @@ internal sealed class NodeMetrics
     /// <summary>The node's own meter.</summary>
     public Meter Meter { get; }
 
-    /// <summary>Workflows and tasks.</summary>
+    /// <summary>The metrics of workflows and tasks.</summary>
     public TaskMetrics Tasks { get; }
 
-    /// <summary>What this node says to others and hears from them, over both ways.</summary>
+    /// <summary>The metrics of the traffic between nodes, over gRPC and UDP.</summary>
     public PeerMetrics Peers { get; }
 
-    /// <summary>Who is there.</summary>
+    /// <summary>The metrics of the membership protocol.</summary>
     public MembershipMetrics Membership { get; }
 
-    /// <summary>The log and its disk.</summary>
+    /// <summary>The metrics of the write-ahead log and the disk.</summary>
     public LogMetrics Log { get; }
 
-    /// <summary>Elastic pools and MCP servers.</summary>
+    /// <summary>The metrics of elastic pools and MCP servers.</summary>
     public PoolMetrics Pools { get; }
 
-    /// <summary>Gives the series whose labels are known beforehand their zero: a rate needs one to rise from. Once whoever adds up listens.</summary>
+    /// <summary>
+    /// Records a zero for each counter whose labels are known in advance, because a rate query misses the first increment of a new series.
+    /// Call this after a listener has subscribed.
+    /// </summary>
     public void BeginAtZero()
     {
         Tasks.BeginAtZero();

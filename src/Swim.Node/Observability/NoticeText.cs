@@ -5,7 +5,7 @@ using Swim.Core.Ownership;
 
 namespace Swim.Node.Observability;
 
-/// <summary>What a core notified of, as a sentence for the log.</summary>
+/// <summary>Formats the notices of the membership protocol as sentences for the log.</summary>
 internal static class NoticeText
 {
     public static string Of(Notice notice) => notice switch
@@ -30,7 +30,9 @@ internal static class NoticeText
         _ => notice.ToString(),
     };
 
-    /// <summary>Why a node that missed an answer doubts itself rather than the member.</summary>
+    /// <summary>
+    /// Explains why this node, after a probe got no response, suspects a problem of its own instead of the member's failure.
+    /// </summary>
     public static string DoubtOf(DoubtReason reason) => reason switch
     {
         DoubtReason.RecentTraffic => "other messages from it arrived meanwhile",

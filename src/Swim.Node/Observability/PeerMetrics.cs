@@ -6,8 +6,8 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// What passes between nodes: frames of state and tasks, by the kind of their message, and the packets of membership. Its labels are
-/// the names of our own types.
+/// The metrics of the traffic between nodes: the frames on the gRPC streams, by message type, and the UDP packets of the membership
+/// protocol. The label values are the names of the message classes.
 /// </summary>
 internal sealed class PeerMetrics(Meter meter)
 {
@@ -34,7 +34,7 @@ internal sealed class PeerMetrics(Meter meter)
         _bytesSent.Add(bytes, kind);
     }
 
-    /// <summary>A frame came; null when it could not be read.</summary>
+    /// <summary>Records a received frame. The message is null if the frame couldn't be decoded.</summary>
     public void FrameReceived(PeerMessage? message, int bytes)
     {
         var kind = NodeMetrics.Label("kind", message?.GetType().Name ?? Malformed);

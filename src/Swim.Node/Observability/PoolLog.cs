@@ -5,10 +5,12 @@ using Swim.Core.Pools.Elastic;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines of the node's log about pools: elastic ones, MCP servers, and those that fail or that nobody serves.</summary>
+/// <summary>
+/// The log events about worker pools: the processes of elastic pools, MCP servers, circuit breakers, and tasks that no worker serves.
+/// </summary>
 internal sealed partial class PoolLog(ILogger logger)
 {
-    /// <summary>The event whose text is a program's own.</summary>
+    /// <summary>The ID of the event that contains a worker's own output, in which flags must not be replaced with setting names.</summary>
     public const int PrintedId = 1304;
 
     public void Exited(string worker, ExitReason reason, string how)

@@ -5,7 +5,7 @@ using Swim.Core.Pools.Elastic;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The node's elastic pools and MCP servers, by the names in their files.</summary>
+/// <summary>The metrics of the node's elastic pools and MCP servers, labeled with their names from the configuration files.</summary>
 internal sealed class PoolMetrics
 {
     private readonly ConcurrentDictionary<string, int> _processes = new();

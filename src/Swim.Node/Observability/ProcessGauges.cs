@@ -4,7 +4,7 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The process, which several nodes may share, and its runtime.</summary>
+/// <summary>Publishes the standard metrics of the process and the .NET runtime. Several nodes may share one process.</summary>
 internal static class ProcessGauges
 {
     private const int Generations = 3;

@@ -4,8 +4,8 @@ using System.Text;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// Adds up what the instruments of one meter measure and writes it as the Prometheus text format 0.0.4. Made before the first
-/// measurement, or that is missed.
+/// Collects the measurements of one meter, and writes them in the Prometheus text format 0.0.4. Create it before the first measurement,
+/// because earlier ones are missed.
 /// </summary>
 internal sealed class PrometheusScrape : IDisposable
 {
@@ -39,7 +39,9 @@ internal sealed class PrometheusScrape : IDisposable
         lock (_gate) _metrics.GetValueOrDefault(histogram.Name)?.AddEmpty(labels);
     }
 
-    /// <summary>All series, sorted by name. One scrape at a time: the observable instruments tell theirs in between.</summary>
+    /// <summary>
+    /// Returns all series, sorted by name. Scrapes run one at a time, because each clears and then polls the observable instruments.
+    /// </summary>
     public string Write()
     {
         lock (_gate)

@@ -1,6 +1,9 @@
 namespace Swim.Node.Observability;
 
-/// <summary>The names that were noted in the last minute. Beyond 64, further ones are dropped.</summary>
+/// <summary>
+/// A thread-safe set of up to 64 names, each of which expires after one minute. It is used to throttle repeated log entries, and to list
+/// recent callers.
+/// </summary>
 internal sealed class RecentNames
 {
     private const int Max = 64, LifeMs = 60_000;
@@ -14,7 +17,7 @@ internal sealed class RecentNames
         }
     }
 
-    /// <summary>Begins its minute anew.</summary>
+    /// <summary>Adds a name, or restarts its minute if it is already present.</summary>
     public void Note(string name)
     {
         lock (_noted)
@@ -23,7 +26,10 @@ internal sealed class RecentNames
         }
     }
 
-    /// <summary>True once a minute for a name.</summary>
+    /// <summary>
+    /// Adds a name. Returns false if the name is already present or the set is full, so it returns true at most once a minute for each
+    /// name.
+    /// </summary>
     public bool TryAdd(string name)
     {
         lock (_noted) return Current().Count < Max && _noted.TryAdd(name, Environment.TickCount64);

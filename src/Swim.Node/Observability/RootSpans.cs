@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// Starts spans that have no parent, in a trace with a given ID. A sampler would follow an invented parent instead of deciding, so the ID
-/// goes through <see cref="Activity.TraceIdGenerator"/>. The process shares that, so a wrapper stays installed and defers to the
-/// application's generator for all other spans.
+/// Starts spans that have no parent, in a trace with a given ID. A sampler would follow an invented parent instead of making its own
+/// decision, so the ID is supplied through <see cref="Activity.TraceIdGenerator"/>. That generator is global to the process, so a wrapper
+/// stays installed, and defers to the application's generator for all other spans.
 /// </summary>
 internal static class RootSpans
 {

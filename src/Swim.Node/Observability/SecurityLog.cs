@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines about TLS and its files. Both causes repeat quickly, so each is told once a minute.</summary>
+/// <summary>
+/// The log events about TLS and its files. These failures repeat quickly, so each is logged at most once a minute per peer or file.
+/// </summary>
 internal sealed partial class SecurityLog(ILogger logger)
 {
     private readonly RecentNames _peers = new(), _files = new();

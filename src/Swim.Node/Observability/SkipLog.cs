@@ -4,7 +4,9 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Warns of schedules that don't start their runs, once an hour per schedule and cause. Only the state loop uses it.</summary>
+/// <summary>
+/// Logs a warning when a schedule doesn't start a run, at most once an hour per schedule and cause. Only the state loop uses this class.
+/// </summary>
 internal sealed partial class SkipLog(ILogger logger)
 {
     private const long HourMs = 3_600_000;

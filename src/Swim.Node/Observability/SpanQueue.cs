@@ -4,7 +4,8 @@ using Swim.Core.Contract;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// Records spans away from the state thread. That runs the application's samplers, processors and exporters, which may throw or block.
+/// Records tracing spans off the state loop's thread. Recording runs the application's samplers, processors and exporters, which may throw
+/// or block.
 /// </summary>
 internal sealed class SpanQueue(FaultLog faults) : IDisposable
 {

@@ -5,7 +5,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Observability;
 
-/// <summary>Workflows and tasks: what was asked here, what this node planned, and what it ran.</summary>
+/// <summary>
+/// The metrics of workflows and tasks: the requests that this node has served, the tasks that it has planned, and the attempts that it has
+/// run.
+/// </summary>
 internal sealed class TaskMetrics(Meter meter)
 {
     private const string Busy = nameof(Busy);
@@ -51,7 +54,7 @@ internal sealed class TaskMetrics(Meter meter)
         scrape.AddEmpty(_run, NodeMetrics.Label("outcome", nameof(AttemptOutcomeKind.Succeeded)), NodeMetrics.Label("tool", OtherTool));
     }
 
-    /// <summary>A command was answered; null when the node had too much to do.</summary>
+    /// <summary>Records the reply to a command. The reply is null if the node was overloaded.</summary>
     public void Answered(Reply? reply, TimeSpan took)
     {
         if (reply is Submitted submitted) _submits.Record(took.TotalSeconds, NodeMetrics.Label("acked", submitted.Acked.ToString()));
@@ -59,7 +62,7 @@ internal sealed class TaskMetrics(Meter meter)
         else if (reply is null) _refusals.Add(1, NodeMetrics.Label("reason", Busy));
     }
 
-    /// <summary>The planner said something.</summary>
+    /// <summary>Updates the metrics for a notice from the state core.</summary>
     public void On(Notice notice)
     {
         _failures.On(notice);
@@ -83,7 +86,7 @@ internal sealed class TaskMetrics(Meter meter)
 
     public void Ended(string tool, AttemptOutcomeKind kind, TimeSpan took)
     {
-        // A planner of another version may send tools that this one does not have.
+        // A planner with another version may send tools that this node doesn't have, and those must not become label values.
         var (ofOutcome, ofTool) = (NodeMetrics.Label("outcome", kind.ToString()), NodeMetrics.Label("tool", ToolCatalog.Find(tool) is null ? OtherTool : tool));
         _ended.Add(1, ofOutcome, ofTool);
         _run.Record(took.TotalSeconds, ofOutcome, ofTool);

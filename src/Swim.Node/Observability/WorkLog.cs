@@ -5,8 +5,9 @@ using Swim.Core.Primitives;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// What happens to workflows here, a line each: every one has the field Workflow, one about a task Task and Attempt too. Values, outputs
-/// and the texts of errors are in none: they are the users'. What goes as it should is Debug, since there may be thousands a second.
+/// The log events about workflows and their tasks. Each has the field <c>Workflow</c>, and events about a task also have <c>Task</c> and
+/// <c>Attempt</c>. Arguments, outputs and error messages are users' data, and are never logged. Routine events have the Debug level,
+/// because there may be thousands per second.
 /// </summary>
 internal sealed partial class WorkLog(ILogger logger)
 {

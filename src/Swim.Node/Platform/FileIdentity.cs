@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// The device and inode of a file on Linux, or null where they cannot be read. It does not ask for the file's times, as .NET does, since
-/// that makes the kernel update the inode at the next write.
+/// Identifies a file on Linux by its device and inode. The factory methods return null if those can't be read. They call <c>statx</c>
+/// without requesting the file's times, unlike .NET, because that request makes the kernel update the inode on the next write.
 /// </summary>
 internal readonly partial record struct FileIdentity(ulong Device, ulong Inode)
 {
@@ -29,7 +29,7 @@ internal readonly partial record struct FileIdentity(ulong Device, ulong Inode)
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Statx(int descriptor, string path, int flags, uint mask, out Status status);
 
-    // These offsets of struct statx are the same on all architectures. The device is its major and its minor number together.
+    // These offsets of struct statx are the same on all architectures. `Device` covers both the major and the minor number.
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct Status
     {

@@ -3,14 +3,17 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Node.Platform;
 
-/// <summary>What the system says of the place where a directory or an open file is.</summary>
+/// <summary>
+/// Inspects the file system under a node's data directory, to detect unsafe locations such as network shares, and files that were deleted
+/// while they were open.
+/// </summary>
 internal static class FileSystems
 {
     private const string Network = "network";
     private const int LooksMax = 10;
     private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The type of the file system, such as <c>ext4</c>; empty where that cannot be told.</summary>
+    /// <summary>Returns the type of a directory's file system, such as <c>ext4</c>, or an empty string if it is unknown.</summary>
     public static string KindOf(string directory)
     {
         if (OperatingSystem.IsWindows() && Uri.TryCreate(directory, UriKind.Absolute, out var uri) && uri.IsUnc) return Network;
@@ -33,15 +36,19 @@ internal static class FileSystems
         return KindOf(path);
     }
 
-    /// <summary>True for memory, and for the writable layer of a container.</summary>
+    /// <summary>Returns true for file systems in memory, and for the writable layer of a container.</summary>
     public static bool IsTransient(string kind) =>
         kind is "tmpfs" or "ramfs" or "overlay" or "overlayfs" or "fuse.fuse-overlayfs" or "aufs";
 
-    /// <summary>True for those that other machines may have mounted too. Any FUSE driver may be a client of remote storage.</summary>
+    /// <summary>
+    /// Returns true for file systems that other machines may have mounted too. Any FUSE driver may be a client of remote storage.
+    /// </summary>
     public static bool IsShared(string kind) => kind is Network or "nfs" or "nfs4" or "cifs" or "smb" or "smb2" or "smb3" or "smbfs"
         or "9p" or "v9fs" or "ceph" or "lustre" or "virtiofs" || (kind.StartsWith("fuse", StringComparison.Ordinal) && !IsTransient(kind));
 
-    /// <summary>True for an open file that is no longer at its path. Only Linux also tells it from a new file of the same name.</summary>
+    /// <summary>
+    /// Returns true if an open file is no longer at its path. Only on Linux does this also detect that a new file has replaced it.
+    /// </summary>
     public static bool HasVanished(SafeFileHandle file, string path)
     {
         // This runs after each sync, so the usual case must be quick.
@@ -52,7 +59,9 @@ internal static class FileSystems
         return link.LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
     }
 
-    /// <summary>True if none of the files is there for a second. A link may be missing while a deployment replaces it.</summary>
+    /// <summary>
+    /// Returns true if all the files are missing for a whole second. A symbolic link may be missing briefly while a deployment replaces it.
+    /// </summary>
     public static bool StaysMissing(params string[] paths)
     {
         for (var look = 0; look < LooksMax; look++)
@@ -64,7 +73,7 @@ internal static class FileSystems
         return true;
     }
 
-    // File.Exists is also false after an error that may pass, such as that of a share which reconnects.
+    // File.Exists isn't used, because it also returns false after a transient error, such as from a share that is reconnecting.
     private static bool IsMissing(string path)
     {
         try

@@ -3,16 +3,20 @@ using Swim.Core.Primitives;
 
 namespace Swim.Node.Platform;
 
-/// <summary>The time of this machine, read once per input of a core.</summary>
+/// <summary>
+/// Provides the current time to the node's state machines, which have no clock of their own and are passed the time with each input. The
+/// wall-clock time comes from a process-wide <c>PhysicalClock</c>, which doesn't follow a jump of the system clock until the core accepts
+/// that jump.
+/// </summary>
 internal static class HostClock
 {
     private static readonly Lock Gate = new();
     private static readonly PhysicalClock Physical = new(WallMs, BootMs);
 
-    /// <summary>Monotonic ticks of 100 ns, and the milliseconds of <see cref="PhysicalClock"/>.</summary>
+    /// <summary>The current time: monotonic ticks of 100 ns, and the Unix milliseconds of the <see cref="PhysicalClock"/>.</summary>
     public static Now Now => Read(TimeProvider.System);
 
-    /// <summary>Returns <see cref="Now"/> with the ticks of that clock.</summary>
+    /// <summary>Returns <see cref="Now"/>, with the monotonic ticks taken from the given clock.</summary>
     public static Now Read(TimeProvider clock)
     {
         var ticks = (long)(clock.GetTimestamp() * ((double)TimeSpan.TicksPerSecond / clock.TimestampFrequency));
@@ -20,14 +24,14 @@ internal static class HostClock
         lock (Gate) return Physical.NowAt(ticks, wall, boot);
     }
 
-    /// <summary>Takes over a step of the wall clock forward.</summary>
+    /// <summary>Follows a forward jump of the system clock.</summary>
     public static void FollowStep()
     {
         var (wall, boot) = (WallMs, BootMs);
         lock (Gate) Physical.Follow(wall, boot);
     }
 
-    /// <summary>Takes over up to so much of a step of the wall clock back.</summary>
+    /// <summary>Follows a backward jump of the system clock, by at most the given number of milliseconds.</summary>
     public static void TakeBack(long mostMs)
     {
         var (wall, boot) = (WallMs, BootMs);
@@ -41,7 +45,7 @@ internal static class HostClock
         lock (Gate) Physical.JoinSlew(wall, boot, aheadMs);
     }
 
-    /// <summary>Milliseconds since the machine started, those it slept included, which .NET's own clocks leave out.</summary>
+    /// <summary>The milliseconds since the machine started, including time spent asleep, which .NET's own clocks omit.</summary>
     internal static long BootMs => HostPlatform.Current.BootMs;
 
     private static long WallMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();

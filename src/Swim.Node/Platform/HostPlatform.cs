@@ -1,9 +1,9 @@
 namespace Swim.Node.Platform;
 
-/// <summary>Chooses the <see cref="IPlatform"/>.</summary>
+/// <summary>Selects the <see cref="IPlatform"/> for the operating system that this process runs on.</summary>
 internal static class HostPlatform
 {
-    /// <summary>That of this machine.</summary>
+    /// <summary>The implementation for this machine.</summary>
     public static IPlatform Current { get; } =
         OperatingSystem.IsWindows() ? new WindowsPlatform() : OperatingSystem.IsMacOS() ? new MacPlatform() : new LinuxPlatform();
 }

@@ -7,69 +7,75 @@ using Swim.Core.Storage;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// What Linux, Windows and macOS each do in their own way. <see cref="HostPlatform.Current"/> is the one of this machine. Syncs and
-/// locks throw <see cref="DiskException"/>; the other file operations throw what those of .NET do.
+/// Abstracts the operations that differ between Linux, Windows and macOS: file syncs, locks, clocks, sockets, certificates and child
+/// processes. <see cref="HostPlatform.Current"/> is the implementation for this machine. Syncs and locks throw <see cref="DiskException"/>,
+/// and the other file operations throw the usual .NET exceptions.
 /// </summary>
 internal interface IPlatform
 {
-    /// <summary>As people call the system.</summary>
+    /// <summary>The display name of the operating system.</summary>
     string Name { get; }
 
-    /// <summary>False until the tests have passed on real machines with this system.</summary>
+    /// <summary>False until the tests have passed on real machines with this operating system.</summary>
     bool IsForProduction { get; }
 
-    /// <summary>Milliseconds that pass at the rate of the wall clock, also while the machine sleeps, and never jump.</summary>
+    /// <summary>
+    /// A millisecond counter that runs at the rate of the wall clock, continues while the machine sleeps, and never jumps.
+    /// </summary>
     long BootMs { get; }
 
-    /// <summary>False where other spellings open a file too, such as one in capitals.</summary>
+    /// <summary>False if other spellings of a name open the same file, as on a case-insensitive file system.</summary>
     bool HasExactFileNames { get; }
 
     /// <summary>Makes the data and length of a file durable.</summary>
     void SyncData(SafeFileHandle file, string name);
 
-    /// <summary>Makes the names in a directory durable.</summary>
+    /// <summary>Makes the creation, renaming and deletion of files in a directory durable.</summary>
     void SyncDirectory(string path);
 
     /// <summary>
-    /// Opens or creates a file and locks it, until the result is disposed or the process ends; null when another holds it, be it in
-    /// this process. Child processes do not inherit it.
+    /// Opens or creates a file, and locks it until the result is disposed or the process exits. Returns null if the file is already locked,
+    /// even by this process. Child processes don't inherit the lock.
     /// </summary>
     IDisposable? TryLock(string path);
 
     /// <summary>Opens an existing file for reading and writing.</summary>
     SafeFileHandle OpenFile(string path);
 
-    /// <summary>Opens a file for writing, without a buffer. If that creates it, only its owner can read it.</summary>
+    /// <summary>Opens a file for unbuffered writing. If the file is created, only its owner can read it.</summary>
     FileStream OpenPrivate(string path, FileMode mode);
 
     /// <summary>Creates a directory that only its owner can enter.</summary>
     void CreatePrivateDirectory(string path);
 
-    /// <summary>Renames a file at one stroke, in place of any other of that name. Both must be closed.</summary>
+    /// <summary>Renames a file atomically, replacing any file with the new name. Both files must be closed.</summary>
     void Rename(string from, string to);
 
-    /// <summary>Removes a closed file, if it is there.</summary>
+    /// <summary>Deletes a closed file, if it exists.</summary>
     void Delete(string path);
 
-    /// <summary>True where a file operation failed for lack of space, or of quota.</summary>
+    /// <summary>Returns true if a file operation failed because the disk is full or a quota is exhausted.</summary>
     bool IsDiskFull(Exception failure);
 
-    /// <summary>What this user may still write to the file system that has the directory.</summary>
+    /// <summary>Returns the space that is available to this user on the file system that contains a directory.</summary>
     long FreeBytesOf(string directory);
 
-    /// <summary>Sets up a new UDP socket: a receive waits for a packet, and ends when the socket is disposed.</summary>
+    /// <summary>Configures a new UDP socket, so that a receive blocks until a packet arrives or the socket is disposed.</summary>
     void PrepareDatagrams(Socket socket);
 
-    /// <summary>Sets up a new TCP socket, so that connecting to a closed port fails at the first refusal.</summary>
+    /// <summary>Configures a new TCP socket, so that connecting to a closed port fails immediately instead of retrying.</summary>
     void PrepareProbe(Socket socket);
 
-    /// <summary>Takes over a certificate whose key is only in memory, and gives one that TLS can use until <see cref="Discard"/>.</summary>
+    /// <summary>
+    /// Takes ownership of a certificate whose private key is only in memory, and returns one that TLS can use until <see cref="Discard"/>
+    /// is called.
+    /// </summary>
     X509Certificate2 ForHandshakes(X509Certificate2 certificate);
 
-    /// <summary>Removes what <see cref="ForHandshakes"/> has left with the system.</summary>
+    /// <summary>Removes anything that <see cref="ForHandshakes"/> has stored in the operating system.</summary>
     void Discard(X509Certificate2 certificate);
 
-    /// <summary>Starts a program so that it can be ended with all that it starts.</summary>
-    /// <exception cref="System.ComponentModel.Win32Exception">The system would not.</exception>
+    /// <summary>Starts a program so that it can later be killed together with all its descendants.</summary>
+    /// <exception cref="System.ComponentModel.Win32Exception">The operating system couldn't start the program.</exception>
     IRunningProgram Start(ProcessStartInfo program);
 }

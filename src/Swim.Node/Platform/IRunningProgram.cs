@@ -2,18 +2,23 @@ using System.Diagnostics;
 
 namespace Swim.Node.Platform;
 
-/// <summary>A program and all that descends from it. Its owner calls <see cref="Kill"/> or <see cref="Release"/> in the end.</summary>
+/// <summary>
+/// A child process together with all its descendants. The owner must eventually call either <see cref="Kill"/> or <see cref="Release"/>.
+/// </summary>
 internal interface IRunningProgram
 {
-    /// <summary>The program itself. Its owner disposes of it.</summary>
+    /// <summary>The program's own process. The owner disposes of it.</summary>
     Process Process { get; }
 
-    /// <summary>Asks the program itself to end.</summary>
+    /// <summary>Asks the program's own process to exit.</summary>
     void Terminate();
 
-    /// <summary>Ends them all. May be called again, from any thread.</summary>
+    /// <summary>Kills the program and all its descendants. Any thread can call this, more than once.</summary>
     void Kill();
 
-    /// <summary>The program has ended by itself, and what it left behind runs on: services are started so.</summary>
+    /// <summary>
+    /// Stops tracking the descendants of a program that has exited by itself. They keep running, because that is how programs start
+    /// services.
+    /// </summary>
     void Release();
 }

@@ -6,7 +6,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Node.Platform;
 
-/// <summary>A group of processes on Windows. What a member starts is a member too, whatever becomes of its parent.</summary>
+/// <summary>
+/// Wraps a Windows job object, which is a group of processes that can be killed together. Any process that a member starts is a member too,
+/// even after its parent has exited.
+/// </summary>
 [SupportedOSPlatform("windows")]
 internal sealed partial class JobObject : IDisposable
 {
@@ -15,8 +18,8 @@ internal sealed partial class JobObject : IDisposable
 
     private readonly SafeWaitHandle _handle = Create(0, 0);
 
-    /// <param name="killsOnClose">True to have its members end when it is disposed, or when this process ends in any way.</param>
-    /// <exception cref="Win32Exception">The system has no room for it.</exception>
+    /// <param name="killsOnClose">True to kill the members when the job is disposed, or when this process exits in any way.</param>
+    /// <exception cref="Win32Exception">The operating system couldn't create the job.</exception>
     public JobObject(bool killsOnClose)
     {
         if (_handle.IsInvalid) throw new Win32Exception();
@@ -24,7 +27,7 @@ internal sealed partial class JobObject : IDisposable
         if (killsOnClose && !SetLimits(_handle, JobObjectExtendedLimitInformation, in limits, Marshal.SizeOf(limits))) throw new Win32Exception();
     }
 
-    /// <summary>False where the process has ended already, or the system does not allow it.</summary>
+    /// <summary>Adds a process. Returns false if the process has already exited, or if the operating system doesn't allow it.</summary>
     public bool TryAdd(Process process) => Assign(_handle, process.SafeHandle);
 
     public void Kill() => _ = Terminate(_handle, KilledExitCode);

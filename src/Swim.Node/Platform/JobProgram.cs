@@ -7,8 +7,9 @@ using Swim.Client.Handlers;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// A program on Windows. It is in two jobs: its own, by which it is killed, and one for all programs, which ends with this process. It
-/// joins them once it runs, so what it starts in its first instant is in neither.
+/// A child process on Windows, whose descendants are tracked with job objects. It belongs to two jobs: its own, through which it can be
+/// killed, and a shared job that kills all programs when this process exits. It joins them only after it has started, so any process that
+/// it starts in its first instant belongs to neither.
 /// </summary>
 [SupportedOSPlatform("windows")]
 [SuppressMessage("Design", "CA1001", Justification = "Kill and Release close the job.")]
@@ -24,7 +25,7 @@ internal sealed partial class JobProgram : IRunningProgram
     {
         var all = OfThisProcess.Value;
         _job = new JobObject(killsOnClose: false);
-        // Only a group can be asked to end.
+        // The Ctrl+Break signal that asks a program to exit can be sent only to a process group.
         program.CreateNewProcessGroup = true;
         try
         {
@@ -36,20 +37,20 @@ internal sealed partial class JobProgram : IRunningProgram
             throw;
         }
 
-        // In this order, so that its own job lies within the other.
+        // This order nests the program's own job inside the shared job.
         if (all.TryAdd(Process)) _job.TryAdd(Process);
-        // Here each of its three pipes blocks a thread of the pool while it waits.
+        // On Windows, reading or writing each of the program's three pipes blocks a thread pool thread.
         ThreadReserve.Enter();
     }
 
     public Process Process { get; }
 
-    /// <summary>As Ctrl-Break does. That needs a console, which a service does not have.</summary>
+    /// <summary>Sends Ctrl+Break. That requires a console, which a Windows service doesn't have.</summary>
     public void Terminate() => _ = GenerateConsoleCtrlEvent(CTRL_BREAK_EVENT, Process.Id);
 
     public void Kill()
     {
-        // First, while the parents of those that are in no job can still be told.
+        // Kill the process tree first, while descendants that are in no job can still be found through their parents.
         ProcessTree.Kill(Process);
         using var job = TakeJob();
         job?.Kill();

@@ -5,9 +5,9 @@ using Swim.Core.Storage;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// The system calls that .NET hides or whose errors it swallows: <c>FileStream.Flush(true)</c> and <c>RandomAccess.FlushToDisk</c>
-/// return normally when the sync failed (dotnet/runtime issue 124722). Every failure here is a typed exception with the error number.
-/// Only what Linux and macOS declare and number alike is here.
+/// The system calls that .NET doesn't expose, or whose errors it ignores: <c>FileStream.Flush(true)</c> and <c>RandomAccess.FlushToDisk</c>
+/// return normally after a failed sync (dotnet/runtime issue 124722). Here, a failure throws an exception with the error number. This class
+/// has only the functions and constants that are identical on Linux and macOS.
 /// </summary>
 internal static partial class Libc
 {
@@ -19,7 +19,7 @@ internal static partial class Libc
     private const int EINTR = 4, EACCES = 13;
     private const int LOCK_EX = 2, LOCK_NB = 4, LOCK_UN = 8;
 
-    // A signal may interrupt a sync; this often in a row none does.
+    // A signal can interrupt a sync, but not this many times in a row.
     private const int AttemptsMax = 100;
 
     /// <summary>Repeats <paramref name="call"/> while it is interrupted. Any other failure is a <see cref="DiskSyncException"/>.</summary>
@@ -32,7 +32,10 @@ internal static partial class Libc
         }
     }
 
-    /// <summary>Takes over the open file and locks it; null where that fails with the error number <paramref name="wouldBlock"/>.</summary>
+    /// <summary>
+    /// Takes ownership of an open file and locks it. Returns null if another process has the lock, which the platform reports as
+    /// <paramref name="wouldBlock"/>.
+    /// </summary>
     public static IDisposable? TryLock(SafeFileHandle file, string path, int wouldBlock)
     {
         if (FLock(file, LOCK_EX | LOCK_NB) == 0) return new HeldLock(file);
@@ -51,7 +54,8 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     private static partial int FLock(SafeFileHandle file, int operation);
 
-    // Closing is not enough: a child that is just being started shares the open file until it runs its program.
+    // Unlocks the file explicitly. Closing it isn't enough, because a child process that has just been forked shares the open file until it
+    // calls exec.
     private sealed class HeldLock(SafeFileHandle file) : IDisposable
     {
         public void Dispose()

@@ -8,7 +8,10 @@ using Swim.Core.Storage;
 
 namespace Swim.Node.Platform;
 
-/// <summary>Linux: <c>fdatasync</c>, <c>flock</c>, <c>CLOCK_BOOTTIME</c>, and programs that carry a mark.</summary>
+/// <summary>
+/// The Linux implementation of <c>IPlatform</c>. It uses <c>fdatasync</c>, <c>flock</c> and <c>CLOCK_BOOTTIME</c>, and tracks the
+/// descendants of child processes with a <c>ProcessMark</c>.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed partial class LinuxPlatform : IPlatform
 {
@@ -51,26 +54,26 @@ internal sealed partial class LinuxPlatform : IPlatform
 
     public void Delete(string path) => File.Delete(path);
 
-    // On Unix the error number is the exception's result code.
+    // On Unix, an exception's HResult is the error number.
     public bool IsDiskFull(Exception failure) => failure.HResult is Libc.ENOSPC or EDQUOT;
 
     public long FreeBytesOf(string directory) => UnixFiles.FreeBytesOf(directory);
 
     public void PrepareDatagrams(Socket socket)
     {
-        // It is so by itself.
+        // The default behavior is already correct.
     }
 
     public void PrepareProbe(Socket socket)
     {
-        // It is so by itself.
+        // The default behavior is already correct.
     }
 
     public X509Certificate2 ForHandshakes(X509Certificate2 certificate) => certificate;
 
     public void Discard(X509Certificate2 certificate)
     {
-        // Its key is in memory only.
+        // The certificate's key exists only in memory, so there is nothing to remove.
     }
 
     public IRunningProgram Start(ProcessStartInfo program) => new MarkedProgram(program);

@@ -9,13 +9,14 @@ using Swim.Core.Storage;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// macOS: <c>F_FULLFSYNC</c>, <c>flock</c> and <c>CLOCK_MONOTONIC</c>. <c>open</c> and <c>fcntl</c> get only their two fixed arguments:
-/// Apple's processors expect a third one on the stack, where .NET does not put it.
+/// The macOS implementation of <c>IPlatform</c>. It uses <c>F_FULLFSYNC</c>, <c>flock</c> and <c>CLOCK_MONOTONIC</c>. The variadic
+/// functions <c>open</c> and <c>fcntl</c> are called with only their two fixed arguments, because Apple silicon expects a third argument on
+/// the stack, where .NET doesn't put it.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed partial class MacPlatform : IPlatform
 {
-    // Unlike the clock of that name on Linux, it goes on while the machine sleeps.
+    // Unlike the Linux clock with the same name, this clock continues while the machine sleeps.
     private const int CLOCK_MONOTONIC = 6;
     private const int EINVAL = 22, ENOTTY = 25, EWOULDBLOCK = 35, ENOTSUP = 45, EDQUOT = 69, EOPNOTSUPP = 102;
     private const int O_CLOEXEC = 0x1000000, F_FULLFSYNC = 51;
@@ -37,7 +38,8 @@ internal sealed partial class MacPlatform : IPlatform
         Libc.Sync(() => SyncFully(directory), $"sync directory {path}");
     }
 
-    // .NET takes the same lock on a file that is not shared. It is taken again, since .NET can be told not to, and ignores most failures.
+    // .NET takes the same lock for FileShare.None. It is taken again here, because that behavior can be turned off, and .NET ignores most
+    // failures.
     public IDisposable? TryLock(string path)
     {
         try
@@ -64,7 +66,8 @@ internal sealed partial class MacPlatform : IPlatform
 
     public long FreeBytesOf(string directory) => UnixFiles.FreeBytesOf(directory);
 
-    // Disposing of a UDP socket cannot end a receive that waits in this kernel. Once a socket was non-blocking, .NET does the waiting.
+    // On macOS, disposing of a UDP socket doesn't interrupt a receive that is blocked in the kernel. Once a socket has been non-blocking,
+    // .NET emulates blocking itself, and can interrupt it.
     public void PrepareDatagrams(Socket socket)
     {
         socket.Blocking = false;
@@ -73,7 +76,7 @@ internal sealed partial class MacPlatform : IPlatform
 
     public void PrepareProbe(Socket socket)
     {
-        // It is so by itself.
+        // The default behavior is already correct.
     }
 
     public X509Certificate2 ForHandshakes(X509Certificate2 certificate) => StoredKey.Reload(certificate);
@@ -82,7 +85,8 @@ internal sealed partial class MacPlatform : IPlatform
 
     public IRunningProgram Start(ProcessStartInfo program) => new ProcessTree(Process.Start(program)!);
 
-    // fsync leaves the data in the drive's cache. It serves only where the file system has nothing better, never after a failure.
+    // On macOS, fsync leaves the data in the drive's cache. It is a fallback only if the file system doesn't support F_FULLFSYNC, and never
+    // after that has failed.
     private static int SyncFully(SafeFileHandle file)
     {
         if (ControlFile(file, F_FULLFSYNC) != -1) return 0;

@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace Swim.Node.Platform;
 
-/// <summary>A program on Linux. Its descendants carry its <see cref="ProcessMark"/>, and <see cref="ShellGuard"/> ends them with this process.</summary>
+/// <summary>
+/// A child process on Linux. Its descendants inherit its <see cref="ProcessMark"/>, by which they can be found and killed.
+/// <see cref="ShellGuard"/> kills them when this process exits.
+/// </summary>
 internal sealed class MarkedProgram : IRunningProgram
 {
     private readonly ulong _mark = ProcessMark.Next();
@@ -19,7 +22,7 @@ internal sealed class MarkedProgram : IRunningProgram
 
     public void Kill()
     {
-        // All that can be found where there are no marks.
+        // On a system that doesn't support marks, the process tree is all that can be found.
         ProcessTree.Kill(Process);
         ProcessMark.Kill(_mark);
     }

@@ -1,11 +1,11 @@
 namespace Swim.Node.Platform;
 
-/// <summary>The files and sockets that this process has open.</summary>
+/// <summary>Counts the files and sockets that this process has open, for the metrics.</summary>
 internal static class OpenFiles
 {
     public const string Folder = "/proc/self/fd";
 
-    /// <summary>Null where the system does not tell.</summary>
+    /// <summary>Returns the count, or null if the operating system doesn't provide it.</summary>
     public static long? Count() =>
         OperatingSystem.IsLinux() && Directory.Exists(Folder) ? Directory.EnumerateFileSystemEntries(Folder).LongCount() : null;
 }

@@ -4,7 +4,9 @@ using System.Security.Principal;
 
 namespace Swim.Node.Platform;
 
-/// <summary>Creates files and directories on Windows whose access list names the user of this process, and inherits nothing.</summary>
+/// <summary>
+/// Creates private files and directories on Windows. Their access control list names only the user of this process, and inherits nothing.
+/// </summary>
 [SupportedOSPlatform("windows")]
 internal static class OwnerOnly
 {
@@ -21,7 +23,7 @@ internal static class OwnerOnly
         return file;
     }
 
-    /// <summary>What is created in it later inherits its list.</summary>
+    /// <summary>Creates a directory. Files that are created in it later inherit its access control list.</summary>
     public static void CreateDirectory(string path)
     {
         const InheritanceFlags All = InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit;

@@ -2,11 +2,11 @@ using System.Runtime.InteropServices;
 
 namespace Swim.Node.Platform;
 
-/// <summary>The numbered clocks of Linux and macOS.</summary>
+/// <summary>Reads a POSIX clock by its ID with <c>clock_gettime</c>, on Linux and macOS.</summary>
 internal static unsafe class PosixClock
 {
-    // Looked up in the whole process, as the runtime's own clocks are. An import from libc would pass by a preloaded library such as
-    // libfaketime, and this clock would then run at another rate than the others of the process.
+    // The function is looked up in the whole process, as the runtime does for its own clocks. A direct import from libc would bypass a
+    // preloaded library such as libfaketime, and this clock would then run at a different rate from the process's other clocks.
     private static readonly delegate* unmanaged<int, TimeSpec*, int> GetTime =
         (delegate* unmanaged<int, TimeSpec*, int>)NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "clock_gettime");
 

@@ -5,37 +5,45 @@ using System.Security.Cryptography;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// A number that a program and all that descend from it carry, by which they are found whoever is their parent by then. It is the soft
-/// limit RLIMIT_LOCKS: Linux has asked nobody for it since 2.4.25, fork and exec hand it on, and it can be read of every process.
-/// Parent, process group, session and environment are what a daemon changes first. Needs no privilege and no file. Where the system
-/// keeps no such limit (gVisor) there are no marks.
+/// Tags a program on Linux with a unique number, its mark, which all its descendants inherit. They can then be found and killed even after
+/// they have been reparented.
 /// </summary>
+/// <remarks>
+/// The mark is stored as the soft limit RLIMIT_LOCKS. Linux has ignored that limit since 2.4.25, fork and exec preserve it, and it can be
+/// read for any process without privileges or files. The alternatives are unreliable, because a daemon typically changes its parent,
+/// process group, session and environment. On a system that doesn't store this limit, such as gVisor, there are no marks.
+/// </remarks>
 internal static partial class ProcessMark
 {
     private const int LimitOfLocks = 10;
 
-    // A round finds what was forked while the one before killed; more than a few are needed only where programs fork without end.
+    // Each round kills the processes that were forked during the previous round. More than a few rounds are needed only if programs fork
+    // endlessly.
     private const int RoundsMax = 100;
 
-    // The marks of one process begin with the same nine digits: its guard looks for those.
+    // All marks that this process assigns start with the same nine digits, which `ShellGuard` searches for.
     private const ulong MarksOfOneProcess = 1_000_000_000;
     private static readonly ulong First = (ulong)RandomNumberGenerator.GetInt32(100_000_000, 1_000_000_000) * MarksOfOneProcess;
     private static ulong _count;
 
-    /// <summary>What the marks of this process begin with, in decimal digits.</summary>
+    /// <summary>The decimal digits that all marks from this process start with.</summary>
     public static string Beginning => (First / MarksOfOneProcess).ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>One that no other program has.</summary>
+    /// <summary>Returns a new, unique mark.</summary>
     public static ulong Next() => First + (Interlocked.Increment(ref _count) % MarksOfOneProcess);
 
-    /// <summary>The mark of a process; null where it cannot be read.</summary>
+    /// <summary>Returns the mark of a process, or null if it can't be read.</summary>
     public static ulong? Of(int process) => TryExchange(process, null, out var old) ? old.Soft : null;
 
-    /// <summary>Gives a process a mark, 0 for this one; gives the one it had, or null where that is not possible.</summary>
+    /// <summary>
+    /// Sets the mark of a process, or of this process if the ID is 0. Returns the previous value, or null if the mark can't be set.
+    /// </summary>
     public static ulong? Put(int process, ulong mark) =>
         TryExchange(process, null, out var old) && TryExchange(process, old with { Soft = mark }, out _) ? old.Soft : null;
 
-    /// <summary>Ends every process that carries <paramref name="mark"/>. What runs as another user stays where this process may not end it.</summary>
+    /// <summary>
+    /// Kills every process that has <paramref name="mark"/>. A process of another user survives if this process isn't allowed to kill it.
+    /// </summary>
     public static void Kill(ulong mark)
     {
         var killed = new HashSet<int>();
@@ -44,7 +52,10 @@ internal static partial class ProcessMark
         }
     }
 
-    /// <summary>What a program left behind that ended by itself is no longer part of it: services are started so.</summary>
+    /// <summary>
+    /// Removes the mark from the descendants of a program that has exited by itself. They keep running, because that is how programs start
+    /// services.
+    /// </summary>
     public static void Release(ulong mark)
     {
         foreach (var process in Running())
@@ -75,7 +86,7 @@ internal static partial class ProcessMark
     private static unsafe bool TryExchange(int process, Limit? value, out Limit old)
     {
         var (given, before) = (value.GetValueOrDefault(), default(Limit));
-        // The fields are as wide as this only there.
+        // The layout of `Limit` matches struct rlimit only on 64-bit Linux.
         var isDone = OperatingSystem.IsLinux() && Environment.Is64BitProcess && SetLimit(process, LimitOfLocks, value is null ? null : &given, &before) == 0;
         old = before;
         return isDone;

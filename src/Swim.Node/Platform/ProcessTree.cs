@@ -3,12 +3,15 @@ using System.Diagnostics;
 
 namespace Swim.Node.Platform;
 
-/// <summary>A program whose descendants are found by their parents. One whose parent has ended is not found.</summary>
+/// <summary>
+/// A child process whose descendants are found through their parent IDs. A descendant whose parent has already exited isn't found. It is
+/// used on macOS, and as a first step on the other platforms.
+/// </summary>
 internal sealed class ProcessTree(Process process) : IRunningProgram
 {
     public Process Process => process;
 
-    /// <summary>Ends a program that still runs, and its descendants.</summary>
+    /// <summary>Kills a process and its descendants, if the process is still running.</summary>
     public static void Kill(Process root)
     {
         try
@@ -17,7 +20,7 @@ internal sealed class ProcessTree(Process process) : IRunningProgram
         }
         catch (Exception fault) when (fault is InvalidOperationException or Win32Exception or AggregateException)
         {
-            // It ended between the question and the signal.
+            // The process exited between the check and the signal.
         }
     }
 
@@ -27,6 +30,6 @@ internal sealed class ProcessTree(Process process) : IRunningProgram
 
     public void Release()
     {
-        // Nothing ties them to the program any more.
+        // Nothing links the descendants to the program anymore, so there is nothing to release.
     }
 }

@@ -1,40 +1,43 @@
 namespace Swim.Node.Platform;
 
-/// <summary>Where programs are found, and which variables they cannot do without.</summary>
+/// <summary>
+/// Finds the executable file for a command, and lists the environment variables that child processes need on this operating system.
+/// </summary>
 internal static class ProgramSearch
 {
-    // Windows would hand a batch file to its shell, which reads the arguments as commands.
+    // Batch files are excluded, because Windows passes them to its shell, which would interpret the arguments as commands.
     private static readonly string[] WindowsEndings = [".exe", ".com"];
 
-    /// <summary>Whether two names are of one variable.</summary>
+    /// <summary>The comparer for the names of environment variables.</summary>
     public static StringComparer VariableNames { get; } = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
-    /// <summary>Those that every program gets. Without the first, none can open a socket on Windows.</summary>
+    /// <summary>The variables that every program inherits. Without <c>SystemRoot</c>, a program can't open a socket on Windows.</summary>
     public static IReadOnlyList<string> SystemVariables { get; } =
         OperatingSystem.IsWindows() ? ["SystemRoot", "SystemDrive", "windir", "ComSpec", "PATHEXT", "TEMP", "TMP"] : [];
 
-    /// <summary>Those that say who the user is and where programs keep their files.</summary>
+    /// <summary>The variables that identify the user and the directories in which programs keep their files.</summary>
     public static IReadOnlyList<string> UserVariables { get; } = OperatingSystem.IsWindows()
         ? ["HOME", "USERNAME", "USERPROFILE", "HOMEDRIVE", "HOMEPATH", "APPDATA", "LOCALAPPDATA", "ProgramData", "ProgramFiles"]
         : ["HOME", "USER", "LOGNAME", "SHELL"];
 
-    /// <summary>True where the name says in which folder the file is.</summary>
+    /// <summary>Returns true if a name includes a directory.</summary>
     public static bool IsPath(string name) => name.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar);
 
     /// <summary>
-    /// The program of that name: in the folders of <paramref name="path"/>, or seen from <paramref name="directory"/> if it
-    /// <see cref="IsPath"/>. Process.Start would look beside our own executable and in the current directory first.
+    /// Finds a program in the directories of <paramref name="path"/>, or relative to <paramref name="directory"/> if the name includes a
+    /// directory. <c>Process.Start</c> isn't relied on, because it would first look next to this process's executable and in the current
+    /// directory.
     /// </summary>
     public static string? Find(string name, string directory, string path) =>
         PlacesOf(name, directory, path).SelectMany(WithEndings).FirstOrDefault(IsProgram);
 
-    /// <summary>On Windows, the batch file of that name; else null.</summary>
+    /// <summary>Returns the batch file with this name on Windows, or null if there is none.</summary>
     public static string? FindBatchFile(string name, string directory, string path) => OperatingSystem.IsWindows()
         ? PlacesOf(name, directory, path).SelectMany(static file => new[] { file, file + ".cmd", file + ".bat" })
             .FirstOrDefault(static file => Path.GetExtension(file).ToUpperInvariant() is ".CMD" or ".BAT" && File.Exists(file))
         : null;
 
-    /// <summary>True for a file that somebody may execute.</summary>
+    /// <summary>Returns true if a file exists and is executable.</summary>
     public static bool IsProgram(string file)
     {
         const UnixFileMode Execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;

@@ -5,28 +5,29 @@ using System.Runtime.InteropServices;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// Starts programs as a shell does: with no signal ignored that this process was not told to ignore, none blocked, and nothing is open but standard input, output and error. .NET's own
-/// <see cref="Process"/> starts and awaits them, since it reaps every child where it is process 1, as in most containers.
+/// Starts programs on Linux in the same clean state as a shell does. No signal is blocked, none is ignored unless this process was told to
+/// ignore it, and only standard input, output and error are open. .NET's <see cref="Process"/> still starts and awaits the programs,
+/// because .NET reaps every child when it is process 1, as in most containers.
 /// </summary>
 internal static partial class ProgramStart
 {
     private const int PipeSignal = 13, SignalsMax = 64, SetMask = 2;
     private const int GetFlags = 1, SetFlags = 2, CloseOnExec = 1;
 
-    // Of processes that began while one was started; where there are more, the rest is not looked at.
+    // The maximum number of process IDs to check that were assigned while a program was starting. Any further ones are ignored.
     private const int MeanwhileMax = 1_000;
     private static readonly Lock Gate = new();
     private static bool _isPrepared;
 
     /// <summary>Starts a program whose descendants can be found by <paramref name="mark"/>.</summary>
-    /// <exception cref="System.ComponentModel.Win32Exception">The system would not.</exception>
+    /// <exception cref="System.ComponentModel.Win32Exception">The operating system couldn't start the program.</exception>
     public static Process Start(ProcessStartInfo program, ulong mark)
     {
         lock (Gate)
         {
             Prepare();
             var newest = NewestProcess();
-            // A child takes over the mark of its parent, so this process carries it for the moment.
+            // A child inherits its parent's mark, so this process has the mark temporarily.
             if (ProcessMark.Put(0, mark) is not { } own) return StartUnblocked(program);
             Process? process = null;
             try
@@ -42,8 +43,9 @@ internal static partial class ProgramStart
     }
 
     /// <summary>
-    /// Once for this process, before its first program. .NET ignores SIGPIPE; from here on by a handler that does nothing, which is not inherited. What else is ignored
-    /// somebody wanted so, as <c>nohup</c> does, for the programs too. What this process was given open it keeps to itself.
+    /// Prepares this process once, before it starts its first program. .NET ignores SIGPIPE, and children would inherit that, so this
+    /// method installs a handler that does nothing instead. Other ignored signals were set on purpose, as by <c>nohup</c>, and stay ignored
+    /// for the programs too. All inherited file descriptors are marked close-on-exec.
     /// </summary>
     public static void Prepare()
     {
@@ -73,35 +75,36 @@ internal static partial class ProgramStart
         }
     }
 
-    // What other code of this process started in the same moment has the mark too, and must not end with the program.
+    // A process that other code in this process started at the same moment has inherited the mark too, and must not be killed with the
+    // program.
     private static void TakeFromOthers(int newest, int? program, ulong mark, ulong own)
     {
         var last = Math.Min(NewestProcess(), newest + MeanwhileMax);
         for (var process = newest + 1; process <= last; process++)
         {
-            // The program's threads have numbers too.
+            // The program's threads have IDs from the same sequence, and must keep the mark.
             if (process != program && ProcessMark.Of(process) == mark && !Directory.Exists($"/proc/{program}/task/{process}") && IsChild(process)) ProcessMark.Put(process, own);
         }
     }
 
-    // Numbers ascend, until they begin anew.
+    // The last field of /proc/loadavg is the most recently assigned process ID. IDs increase until they wrap around.
     private static int NewestProcess() => int.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[^1], CultureInfo.InvariantCulture);
 
     private static bool IsChild(int process)
     {
         try
         {
-            // "number (name) state parent", where the name may hold anything.
+            // The format is "pid (name) state ppid ...", where the name can contain any character.
             var stat = File.ReadAllText($"/proc/{process}/stat");
             return stat[(stat.LastIndexOf(')') + 1)..].Split(' ')[2] == Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
         }
         catch (IOException)
         {
-            return false; // It has ended.
+            return false; // The process has exited.
         }
     }
 
-    // It must be no managed code; any function that takes a number and changes nothing does.
+    // A signal handler can't be managed code. Any native function that takes an integer and has no side effects will do.
     private static nint DoNothing() => NativeLibrary.GetExport(NativeLibrary.Load("libc", typeof(ProgramStart).Assembly, null), "abs");
 
     [LibraryImport("libc", EntryPoint = "signal")]

@@ -5,17 +5,19 @@ using System.Security.Cryptography;
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// Sees to it that programs do not outlive this process when it is killed and can end nothing itself. A small process of the system's
-/// shell waits for the end of a pipe that only this process holds open, and then kills all that carry a <see cref="ProcessMark"/> of
-/// this process. Where there are no marks it goes by a variable in their environment, which a program can clear. Not found: what
-/// runs as another user. Without <c>/bin/sh</c> and <c>grep</c> there is no guard.
+/// Makes sure that child programs on Linux don't outlive this process, even if it is killed. A small shell process waits for the end of a
+/// pipe that only this process holds open, and then kills every process that has a <see cref="ProcessMark"/> from this process.
 /// </summary>
+/// <remarks>
+/// The shell also searches for an environment variable, for systems that don't support marks, although a program can clear that variable.
+/// Processes of other users aren't found. Without <c>/bin/sh</c> and <c>grep</c>, there is no guard.
+/// </remarks>
 internal sealed class ShellGuard
 {
-    /// <summary>Marks the programs of this process.</summary>
+    /// <summary>The environment variable that identifies the programs of this process.</summary>
     public const string Variable = "SWIM_GUARD";
 
-    // What is about to fork while others are killed is found in the next round.
+    // A process that forks while the others are being killed is found in the next round.
     private const string Script = """
         exec >/dev/null 2>&1
         trap '' HUP INT QUIT TERM
@@ -34,13 +36,13 @@ internal sealed class ShellGuard
 
     private readonly string _value = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
 
-    // Held, or the pipe would end when it is collected.
+    // This reference keeps the process object from being garbage-collected, which would close the pipe.
     private readonly Process? _guard;
 
     private ShellGuard()
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", Script, "swim-guard", $"{Variable}={_value}", ProcessMark.Beginning]) { RedirectStandardInput = true, WorkingDirectory = "/" };
-        // It must not hold open what others wait for the end of.
+        // The guard must not inherit this process's open files, because other processes may be waiting for them to close.
         ProgramStart.Prepare();
         try
         {
@@ -48,11 +50,11 @@ internal sealed class ShellGuard
         }
         catch (Win32Exception)
         {
-            // A machine without a shell: the programs run unguarded.
+            // This machine has no shell, so programs run without a guard.
         }
     }
 
-    /// <summary>Puts a program that is about to be started under guard.</summary>
+    /// <summary>Adds the guard's variable to a program that is about to start, and starts the guard if necessary.</summary>
     public static void Watch(ProcessStartInfo program)
     {
         if (OfThisProcess.Value._guard is not null) program.Environment[Variable] = OfThisProcess.Value._value;

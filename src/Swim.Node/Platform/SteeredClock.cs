@@ -1,28 +1,28 @@
 namespace Swim.Node.Platform;
 
 /// <summary>
-/// Makes a counter that runs at the rate of its crystal keep step with the wall clock, which a time service corrects. Unsteered, a
-/// crystal that is fast by 50 in a million is half a second ahead after three hours. It never goes back and follows no step of the wall
-/// clock. Owned by one caller; it holds no clock itself.
+/// Gradually adjusts a hardware counter so that it runs at the rate of the wall clock, which a time service corrects. Without that, a
+/// counter that is 50 ppm fast would be half a second ahead after three hours. The result never decreases, and doesn't follow jumps of the
+/// wall clock. The caller supplies both readings, and must synchronize access.
 /// </summary>
 /// <param name="wallMs">The wall clock at the start.</param>
 /// <param name="counterMs">The counter at the start.</param>
 internal sealed class SteeredClock(long wallMs, long counterMs)
 {
-    /// <summary>One millisecond is added or left out in so many at most: 0.5 ms a second.</summary>
+    /// <summary>At most one millisecond is added or skipped per period, which is 0.5 ms per second.</summary>
     public const long PeriodMs = 2_000;
 
-    /// <summary>A difference of this much or more is a step of the wall clock.</summary>
+    /// <summary>A difference of at least this size is treated as a jump of the wall clock instead of drift.</summary>
     public const long StepMs = 500;
 
     private long _aheadMs = wallMs - counterMs;
     private long _steeredAtMs = counterMs;
     private long _correctionMs;
 
-    /// <summary>The steered counter for these readings. The counter is never less than at the call before.</summary>
+    /// <summary>Returns the adjusted counter for these readings. The raw counter must never be less than in the previous call.</summary>
     public long Read(long wallMs, long counterMs)
     {
-        // A whole period has passed for each millisecond that is left out, so the result cannot be less than the last.
+        // A whole period has passed for each millisecond that is skipped, so the result can't be less than the previous one.
         var periods = (counterMs - _steeredAtMs) / PeriodMs;
         if (periods > 0)
         {

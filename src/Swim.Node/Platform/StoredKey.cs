@@ -3,10 +3,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Swim.Node.Platform;
 
-/// <summary>The TLS of Windows and macOS signs only with keys that are in a store of the system.</summary>
+/// <summary>
+/// Moves a certificate's private key into the operating system's key store, because TLS on Windows and macOS can't sign with a key that is
+/// only in memory.
+/// </summary>
 internal static class StoredKey
 {
-    /// <summary>Takes over a certificate, and gives it with its key in the store. Disposing of the result takes the key out again.</summary>
+    /// <summary>
+    /// Takes ownership of a certificate, and returns a copy whose key is in the store. Disposing of the copy removes the key again.
+    /// </summary>
     public static X509Certificate2 Reload(X509Certificate2 certificate)
     {
         using (certificate)

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Node.Platform;
 
-/// <summary>What Linux and macOS do alike with files.</summary>
+/// <summary>The file operations that Linux and macOS share.</summary>
 [UnsupportedOSPlatform("windows")]
 internal static class UnixFiles
 {

@@ -5,14 +5,14 @@ using Swim.Core.Storage;
 
 namespace Swim.Node.Platform;
 
-/// <summary>Syncs, locks and names of files on Windows.</summary>
+/// <summary>The file operations on Windows: syncing, locking, renaming and deleting.</summary>
 [SupportedOSPlatform("windows")]
 internal static partial class WindowsFiles
 {
     private const int FILE_ADD_FILE = 2, FILE_ADD_SUBDIRECTORY = 4, FILE_FLAG_BACKUP_SEMANTICS = 0x02000000;
     private const int MOVEFILE_REPLACE_EXISTING = 1, MOVEFILE_WRITE_THROUGH = 8;
 
-    // One thread may delete a history file that another still reads.
+    // One thread may delete a history file that another thread is still reading.
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
     public static void SyncData(SafeFileHandle file, string name)
@@ -25,12 +25,14 @@ internal static partial class WindowsFiles
         using var directory = OpenDirectory(path);
         if (FlushFileBuffers(directory)) return;
         var error = Marshal.GetLastPInvokeError();
-        // Network shares cannot do it.
+        // Network shares don't support flushing a directory.
         if (error is WindowsErrors.InvalidFunction or WindowsErrors.NotSupported) return;
         throw new DiskSyncException(SystemError.Describe($"flush directory {path}", error));
     }
 
-    /// <summary>The lock is that nobody else may open the file for writing. So a program that only reads it is not taken for a node.</summary>
+    /// <summary>
+    /// Locks a file by opening it without write sharing. A program that only reads the file is therefore not mistaken for a node.
+    /// </summary>
     public static IDisposable? TryLock(string path)
     {
         try
@@ -55,11 +57,11 @@ internal static partial class WindowsFiles
 
     public static void Delete(string path) => WhenFree(() => File.Delete(path));
 
-    // DriveInfo knows only drive letters: no share, and no volume that is mounted at a folder.
+    // DriveInfo supports only drive letters, and not shares or volumes that are mounted in a folder.
     public static long FreeBytesOf(string directory) =>
         GetDiskFreeSpace(OfAnyLength(directory + '\\'), out var free, out _, out _) ? free : throw WindowsErrors.Of(Marshal.GetLastPInvokeError());
 
-    // Flushing needs one of the two rights to write. In the root of a drive, users have only the second.
+    // Flushing requires one of these two write permissions. In the root of a drive, ordinary users have only the second.
     private static SafeFileHandle OpenDirectory(string path)
     {
         var error = 0;
@@ -82,7 +84,7 @@ internal static partial class WindowsFiles
         },
         Thread.Sleep);
 
-    // Without this prefix a path may have 259 characters.
+    // Without this prefix, a path is limited to 259 characters.
     private static string OfAnyLength(string path) => Path.GetFullPath(path) switch
     {
         ['\\', '\\', '?' or '.', '\\', ..] device => device,

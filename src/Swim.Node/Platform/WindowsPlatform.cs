@@ -6,13 +6,17 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Node.Platform;
 
-/// <summary>Windows: <see cref="WindowsFiles"/>, a <see cref="SteeredClock"/>, and programs in job objects.</summary>
+/// <summary>
+/// The Windows implementation of <c>IPlatform</c>. It uses <see cref="WindowsFiles"/>, a <see cref="SteeredClock"/>, and job objects for
+/// child processes.
+/// </summary>
 [SupportedOSPlatform("windows")]
 internal sealed class WindowsPlatform : IPlatform
 {
     private const int SIO_UDP_CONNRESET = unchecked((int)0x9800000C), SIO_TCP_INITIAL_RTO = unchecked((int)0x98000011);
 
-    // TCP_INITIAL_RTO_PARAMETERS: two bytes that leave the round-trip time as it is, one for "no SYN is sent again", and padding.
+    // A TCP_INITIAL_RTO_PARAMETERS structure: two bytes that keep the default round-trip time, one that turns off SYN retransmissions, and
+    // padding.
     private static readonly byte[] OneSyn = [0xFF, 0xFF, 0xFE, 0];
 
     private readonly Lock _gate = new();
@@ -34,7 +38,7 @@ internal sealed class WindowsPlatform : IPlatform
 
     private static long WallMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    // The performance counter goes on while the machine sleeps.
+    // The performance counter continues while the machine sleeps.
     private static long CounterMs => Stopwatch.GetElapsedTime(0).Ticks / TimeSpan.TicksPerMillisecond;
 
     public void SyncData(SafeFileHandle file, string name) => WindowsFiles.SyncData(file, name);
@@ -57,7 +61,7 @@ internal sealed class WindowsPlatform : IPlatform
 
     public long FreeBytesOf(string directory) => WindowsFiles.FreeBytesOf(directory);
 
-    // Otherwise each packet to a port where nothing listens fails a later receive.
+    // Otherwise, each packet that is sent to a closed port makes a later receive fail.
     public void PrepareDatagrams(Socket socket) => socket.IOControl(SIO_UDP_CONNRESET, new byte[sizeof(int)], null);
 
     public void PrepareProbe(Socket socket)
@@ -68,7 +72,7 @@ internal sealed class WindowsPlatform : IPlatform
         }
         catch (SocketException)
         {
-            // An older system tries for two seconds, and the member is found dead by its silence.
+            // An older version of Windows retries for two seconds instead, and the member's failure is then detected by a timeout.
         }
     }
 

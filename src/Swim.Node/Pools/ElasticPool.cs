@@ -9,17 +9,22 @@ using Swim.Node.Workers;
 
 namespace Swim.Node.Pools;
 
-/// <summary>Runs the processes of one pool, as its <see cref="PoolScaler"/> decides.</summary>
+/// <summary>
+/// Runs the worker processes of one elastic pool from <c>--pools</c>. It starts and stops them as its <see cref="PoolScaler"/> decides from
+/// the load.
+/// </summary>
 internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort node, PoolLog log, PoolMetrics metrics)
 {
     private readonly string _prefix = $"{pool.Name}-{Random.Shared.GetHexString(6, lowercase: true)}";
     private readonly PoolScaler _scaler = new(pool);
     private readonly Dictionary<int, ChildProcess> _children = [];
 
-    /// <summary>Variables that lead to a token and the roots, unless the pool sets its own.</summary>
+    /// <summary>
+    /// The environment variables that point a worker to its token and the root certificates. The pool's own variables take precedence.
+    /// </summary>
     public required IReadOnlyDictionary<string, string> Credentials { get; init; }
 
-    /// <summary>Until it is cancelled. No process is left then.</summary>
+    /// <summary>Runs until it is cancelled, and then stops all the pool's processes.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         metrics.AddPool(pool.Name);
@@ -37,7 +42,7 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
 
     private string IdOf(int number) => $"{_prefix}-{number}";
 
-    // The tokens and keys of whoever started the node are not for its workers.
+    // Workers must not inherit the tokens and keys that the node was started with.
     private static bool IsInherited(string variable)
     {
         // The host's configuration accepts all of these spellings.

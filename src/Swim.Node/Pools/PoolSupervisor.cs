@@ -24,7 +24,9 @@ internal sealed class PoolSupervisor(PoolFiles files, Action<Exception> onFatal)
         _running.AddRange(files.Servers.Select(server => RunAsync(new McpPool(server, parts, log, metrics).RunAsync)));
     }
 
-    /// <summary>Gives running attempts some seconds to end. The node must still serve its workers meanwhile.</summary>
+    /// <summary>
+    /// Stops all pools, and gives running attempts a few seconds to finish. The node must keep serving its workers until then.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -47,7 +49,7 @@ internal sealed class PoolSupervisor(PoolFiles files, Action<Exception> onFatal)
         }
         catch (OperationCanceledException)
         {
-            // That is how a pool ends. Any other exception at the end goes to whoever disposes of the pools.
+            // A pool normally stops this way. Any other exception during shutdown is thrown from DisposeAsync.
         }
     }
 }

@@ -11,12 +11,16 @@ using Swim.Node.Trust;
 
 namespace Swim.Node.Security;
 
-/// <summary>Puts together what a node with <c>--tls on</c> or <c>offer</c> has, and keeps it fresh.</summary>
+/// <summary>
+/// Composes the security components of a node with <c>--tls on</c> or <c>offer</c>: its certificates, access checks, rate limits and audit
+/// trail. A background loop renews the certificates and the node's own tokens, and keeps their files current.
+/// </summary>
 internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters counters, SecurityLog log) : IAsyncDisposable
 {
     public static readonly TimeSpan JoinTokenLife = TimeSpan.FromHours(1);
 
-    // The last two are for returned workflows. To withhold them would guard nothing: these processes run as the node's user.
+    // The grants of the node's pool processes. The last two are for the workflows that handlers return. Withholding them would protect
+    // nothing, because these processes run as the node's user.
     private const string PoolGrants = "serve=* http:private secret:*";
     private static readonly TimeSpan OwnTokenLife = TimeSpan.FromDays(7);
     private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
@@ -27,7 +31,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
     private int _grpcPort;
     private volatile string _ownToken = "", _workerToken = "";
 
-    /// <summary>Has its certificates before the ports open.</summary>
+    /// <summary>The node's certificates and TLS handshakes, which are ready before the ports open.</summary>
     public NodeTls Tls { get; } = new(options, self, ClusterKeys.Read(options)!, log);
 
     public CallLimits Limits { get; } = new(options.CallsPerSecond);
@@ -36,18 +40,20 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
 
     public Contact Contact => Contact.Of(options, self, _membership.Members, _grpcPort);
 
-    /// <summary>For the application that this node is part of. It has no limits here.</summary>
+    /// <summary>The token of the application that hosts this node. This node doesn't apply rate limits to it.</summary>
     public string OwnToken => _ownToken;
 
     public ulong OwnTokenId { get; } = ClusterToken.NewId();
 
-    /// <summary>Tell the processes of a pool where their token is; the token itself stays out of the environment.</summary>
+    /// <summary>
+    /// The environment variables that tell a pool's processes where to find their token. The token itself isn't put in the environment.
+    /// </summary>
     public Dictionary<string, string> PoolVariables =>
         new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.Roots };
 
     public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.Join, options.Clock.GetUtcNow() + JoinTokenLife));
 
-    /// <summary>Before the first call is served.</summary>
+    /// <summary>Creates the access checks and starts the background loop. Call this before the first call is served.</summary>
     public void Start(StateLoop state, MembershipLoop membership, PeerChannels channels, int grpcPort, Action<Exception> onFatal)
     {
         (_membership, _grpcPort) = (membership, grpcPort);
@@ -68,7 +74,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
         Tls.Discard();
     }
 
-    // Without this loop certificates would expire, and revoked tokens keep their calls.
+    // Without this loop, certificates would expire, and calls with revoked tokens would stay open.
     private async Task TendAsync(Action<Exception> onFatal)
     {
         try
@@ -104,7 +110,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
         }
     }
 
-    // A full disk does not stop a node: it is tried again in a second.
+    // A full disk must not stop the node. The write is retried a second later.
     private void Write(string path, string text)
     {
         try

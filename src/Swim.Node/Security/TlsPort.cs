@@ -12,8 +12,9 @@ using Swim.Node.Trust;
 namespace Swim.Node.Security;
 
 /// <summary>
-/// Serves TLS and clear text on one port. What clear text is good for is up to the gate. It must come after
-/// <see cref="ConnectionPlaces"/>, which bounds the wait for the first byte.
+/// Connection middleware that serves both TLS and plaintext on one port, by checking a connection's first byte. The <c>AccessGate</c> later
+/// decides what a plaintext connection may do. This middleware must come after <see cref="ConnectionPlaces"/>, which limits the wait for
+/// the first byte.
 /// </summary>
 internal sealed class TlsPort(Func<NodeSecurity> security, Counters counters)
 {
@@ -22,7 +23,7 @@ internal sealed class TlsPort(Func<NodeSecurity> security, Counters counters)
 
     public void Serve(ListenOptions listen)
     {
-        // Peers come by HTTP/2. A browser that is asked for a certificate shows a dialog.
+        // Only the HTTP/2 port, which peers use, requests a client certificate. On the other port, a browser would show a dialog.
         var isForPeers = listen.Protocols == HttpProtocols.Http2;
         listen.Use(handshake => connection => SortAsync(connection, handshake));
         listen.UseHttps(new TlsHandshakeCallbackOptions
@@ -30,6 +31,8 @@ internal sealed class TlsPort(Func<NodeSecurity> security, Counters counters)
             OnConnection = hello => ValueTask.FromResult(security().Tls.Answer(hello, isForPeers)),
             HandshakeTimeout = TimeSpan.FromSeconds(5),
         });
+
+        // This runs after the handshake, or directly for plaintext. It releases the permit that limits concurrent handshakes.
         listen.Use(http => _http = connection =>
         {
             connection.Features.Get<RateLimitLease>()?.Dispose();
@@ -56,7 +59,8 @@ internal sealed class TlsPort(Func<NodeSecurity> security, Counters counters)
         }
         catch (NotSupportedException) when (connection.Features.Get<TlsLink>() is null)
         {
-            // For a record that is no hello the framework asks for no certificate, then misses one. Anybody could fill the log with that.
+            // If the first record isn't a ClientHello, the framework skips the certificate callback, and then throws because it has no
+            // certificate. Anyone could fill the log that way.
             counters.Add("handshakes_malformed");
         }
     }

@@ -12,7 +12,10 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Checks one answer of a workflow method, and gives it the form that is stored. The planner checks it against the journal.</summary>
+/// <summary>
+/// Validates one decision that a worker sends for a workflow method, and encodes it for storage. A decision is the list of commands, such
+/// as calls and waits, that the method issued before it waited again. The planner later checks the decision against the run's journal.
+/// </summary>
 internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments documents)
 {
     public const string Invalid = "INVALID_DECISION";
@@ -21,6 +24,7 @@ internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments docu
     private const string ByReference = "store large values elsewhere, and pass references";
     private const int FaultBytesMax = 2_048;
 
+    /// <summary>Returns the encoded decision, or the failure that blocks the run if the decision is invalid.</summary>
     public async Task<(byte[] Output, TaskFailure? Failure)> ReadAsync(V1.DecisionAnswer answer, CancellationToken cancel)
     {
         V1.DecisionCommand? current = null;
@@ -28,7 +32,7 @@ internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments docu
         {
             if (answer.Version < 0 || answer.Needs < 0 || answer.Needs > Math.Max(1, answer.Version))
                 throw ApiErrors.Invalid($"Its needs ({answer.Needs}) must be from 0 to its version ({answer.Version}).");
-            // The texts are read one after the other, so only the longest ones need room.
+            // The documents and values are parsed one at a time, so memory is reserved only for the longest of each.
             string[] longest = [LongestOf(answer.Documents), LongestOf(answer.Commands.Select(static command => command.Json))];
             using var room = await compiler.EnterIfLargeAsync(longest, cancel).ConfigureAwait(false);
             var commands = new List<DecisionCommand>();
@@ -83,7 +87,7 @@ internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments docu
 
     private async ValueTask<DecisionCommand> ReadCallAsync(V1.DecisionCommand said, DecisionCommand command, CancellationToken cancel)
     {
-        // A name is never cut, since a replay finds the call by it.
+        // A name is never truncated, because a replay identifies the call by its name.
         if (Encoding.UTF8.GetByteCount(said.Name) is 0 or > JournalLimits.TextBytesMax)
             throw ApiErrors.Invalid($"Its name must have 1 to {JournalLimits.TextBytesMax} bytes.");
         var input = ValueOf(said);

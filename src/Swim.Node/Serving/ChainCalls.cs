@@ -5,13 +5,16 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Repeats a command at the successors of a run that has continued as a new one. Design: docs/internals/entities.md.</summary>
+/// <summary>
+/// Sends commands to a workflow method that may have continued as a new run. If the addressed run has a successor, the command is repeated
+/// there, along the chain of runs. See docs/internals/entities.md.
+/// </summary>
 internal sealed class ChainCalls(IApiNode node, CoreCalls core)
 {
     // Past this limit, the caller gets the error that names the next run.
     private const int RunsMax = 100;
 
-    // Each finished run may have to be read from a history file.
+    // The number of runs that a signal visits in order before it may skip ahead. Each finished run may have to be read from a history file.
     private const int RunsCheckedMax = 32;
 
     /// <summary>Sends a command that is safe to repeat, such as a cancellation, to the newest run.</summary>
@@ -31,11 +34,11 @@ internal sealed class ChainCalls(IApiNode node, CoreCalls core)
         }
     }
 
-    /// <summary>Sends a signal, and returns the run that took it.</summary>
+    /// <summary>Sends a signal, and returns the run that accepted it.</summary>
     /// <remarks>
-    /// If the caller chose the event ID, an earlier call may have delivered the signal to any of the later runs. So they are asked in
-    /// turn, unless they are too many or have been deleted. A caller that follows is told where a skip leads, because its retry could
-    /// otherwise skip to a different run.
+    /// If the caller chose the event ID, an earlier call may have delivered the signal to any of the later runs. So each of them is tried
+    /// in order, unless there are too many or they have been deleted. A caller that follows successors itself is told which run a skip
+    /// leads to, because its retry could otherwise skip to a different run.
     /// </remarks>
     public async Task<(WorkflowId Run, Submitted Stored)> SignalAsync(SignalCommand signal, bool callerFollows, ServerCallContext context)
     {

@@ -9,7 +9,10 @@ using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Asks the state core on behalf of a call.</summary>
+/// <summary>
+/// Sends commands to the node's state core on behalf of an API call. It applies the call's timeout, and converts the core's rejections to
+/// API errors.
+/// </summary>
 internal sealed class CoreCalls(IApiNode node)
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -24,7 +27,10 @@ internal sealed class CoreCalls(IApiNode node)
         ? Stopping()
         : ApiErrors.Of(StatusCode.DeadlineExceeded, "TIMEOUT", "The answer took too long. Try again.", true);
 
-    /// <summary>Throws a refusal as the API's error. <paramref name="wait"/> is how long the command itself asks to wait.</summary>
+    /// <summary>
+    /// Sends a command, and returns its reply or throws an API error. <paramref name="wait"/> is the time that the command itself asks to
+    /// wait, which extends the timeout.
+    /// </summary>
     public async Task<T> AskAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
     {
         if (node is NodeParts { HasJoined: false } searching && (searching.Options.Discovery is not null || searching.Membership.HadLeft))
@@ -34,7 +40,7 @@ internal sealed class CoreCalls(IApiNode node)
                 "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
         using var deadline = DeadlineOf(context, wait);
         var cancel = deadline?.Token ?? context.CancellationToken;
-        // A call that comes over the network keeps the room for its answer until that is sent.
+        // A call that came over the network keeps the memory reservation for its response until the response has been sent.
         var request = HttpCall.FeatureOf<Transfer>(context);
         var lease = MayHaveLargeAnswer(command) ? request?.Answer ?? new AnswerLease() : null;
         lease?.Release();
@@ -74,6 +80,9 @@ internal sealed class CoreCalls(IApiNode node)
         return deadline;
     }
 
+    /// <summary>
+    /// With discovery, an ephemeral node must not acknowledge a job if the other members might remove the node with the only copy.
+    /// </summary>
     private async ValueTask GuardAsync(Command command, Submitted submitted, CancellationToken cancel)
     {
         if (node is not NodeParts { Membership.Discovery: { } discovery }) return;

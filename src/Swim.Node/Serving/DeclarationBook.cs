@@ -3,12 +3,14 @@ using Swim.V1;
 
 namespace Swim.Node.Serving;
 
-/// <summary>The schedules that the application of this node, and those of its workers, declare in their code. Of any thread.</summary>
+/// <summary>
+/// Holds the schedules that are declared in the code of this node's application and of its connected workers. This class is thread-safe.
+/// </summary>
 internal sealed class DeclarationBook
 {
     private readonly ConcurrentDictionary<Entry, IReadOnlyList<ScheduleDeclaration>> _entries = new();
 
-    /// <summary>They count until the result is disposed of.</summary>
+    /// <summary>Adds declarations, which stay registered until the result is disposed.</summary>
     public IDisposable Add(IReadOnlyList<ScheduleDeclaration> declarations)
     {
         var entry = new Entry(this);

@@ -10,8 +10,8 @@ using Swim.Node.Security.Access;
 namespace Swim.Node.Serving;
 
 /// <summary>
-/// What the services for workflows, schedules, namespaces and lists of workers need of their node. That is a real one, or a simulated one
-/// in a test. All of it may be used from any thread.
+/// The view of a node that the services for workflows, schedules, namespaces and workers use. It is implemented by a real node
+/// (<c>NodeParts</c>), and by a simulated node in tests. All members are thread-safe.
 /// </summary>
 internal interface IApiNode
 {
@@ -21,7 +21,7 @@ internal interface IApiNode
 
     string Name { get; }
 
-    /// <summary>False until it has joined its cluster.</summary>
+    /// <summary>True once the node has joined its cluster.</summary>
     bool HasJoined { get; }
 
     /// <summary>The language level that the cluster uses.</summary>
@@ -30,16 +30,16 @@ internal interface IApiNode
     /// <summary>Milliseconds since 1970.</summary>
     long NowMs { get; }
 
-    /// <summary>This node too, and those that are dead or have left, until they are forgotten.</summary>
+    /// <summary>All known members, including this node and members that are dead or have left, but not removed members.</summary>
     IEnumerable<MemberRecord> Members { get; }
 
-    /// <summary>Which workers the members said that they have.</summary>
+    /// <summary>The workers that each member has reported.</summary>
     PoolDirectory Pools { get; }
 
     /// <summary>The pools of this node's MCP servers, whether they are connected or not.</summary>
     IReadOnlyList<string> McpPools { get; }
 
-    /// <summary>The tools of the application that is this node, whether its handlers are connected or not.</summary>
+    /// <summary>The names of the handlers in the application that hosts this node, whether they are connected or not.</summary>
     IReadOnlySet<string> OwnTools { get; }
 
     DeclarationBook Declarations { get; }
@@ -48,39 +48,40 @@ internal interface IApiNode
 
     ReadingRoom Reading { get; }
 
+    /// <summary>The cache of recently validated documents.</summary>
     ReadDocuments Documents { get; }
 
-    /// <summary>Members and workers as they are now.</summary>
+    /// <summary>The current members and workers.</summary>
     ClusterSight Sight { get; }
 
-    /// <summary>How many entries of a batch are served at once, while the batch is paced.</summary>
+    /// <summary>The number of a batch's entries that are processed concurrently while the batch is paced.</summary>
     int BatchConcurrency { get; }
 
-    /// <summary>Null without TLS.</summary>
+    /// <summary>The access checks for calls, or null if the node has no TLS.</summary>
     Gate? Gate { get; }
 
-    /// <summary>Cancelled when the node begins to stop.</summary>
+    /// <summary>A token that is cancelled when the node starts to shut down.</summary>
     CancellationToken Stopping { get; }
 
-    /// <summary>False where real time says nothing about a call: under a debugger, or on a virtual clock.</summary>
+    /// <summary>False if calls must not time out, because a debugger is attached or the node runs on a virtual clock.</summary>
     bool HasDeadlines { get; }
 
-    /// <summary>Null for a node that is not there.</summary>
+    /// <summary>Returns a member's record, or null if the node is unknown.</summary>
     MemberRecord? FindMember(NodeId node);
 
-    /// <summary>Asks the state core; null when the node has too much to do.</summary>
+    /// <summary>Sends a command to the state core, and returns its reply. Returns null if the node is overloaded.</summary>
     Task<Reply?> AskAsync(Command command, CancellationToken cancel);
 
-    /// <summary>The same for a command that changes nothing and may have a large answer.</summary>
+    /// <summary>Sends a read-only command whose reply may be large. The lease holds the memory for that reply.</summary>
     Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancel) => AskAsync(command, cancel);
 
-    /// <summary>The workers that are connected here right now; null before the node takes part.</summary>
+    /// <summary>Returns the workers that are connected to this node, or null before the node has a ring.</summary>
     Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync();
 
-    /// <summary>Calls the API of another member.</summary>
-    /// <exception cref="RpcException">It is known already that the member cannot be reached.</exception>
+    /// <summary>Returns an invoker for calling the API of a member.</summary>
+    /// <exception cref="RpcException">The member is already known to be unreachable.</exception>
     CallInvoker InvokerOf(MemberRecord member);
 
-    /// <summary>For IDs that the caller has left to the node.</summary>
+    /// <summary>Generates a random value for an ID that the caller didn't supply.</summary>
     Guid NewGuid();
 }

@@ -3,7 +3,9 @@ using Swim.Core.Contract.Journals;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Translates what the core knows of a workflow method's run into the messages of the API.</summary>
+/// <summary>
+/// Converts the core's data about a workflow method's run, such as its journal of decisions and its status, to the API's messages.
+/// </summary>
 internal static class JournalMapping
 {
     public static V1.DecisionRequest ToProto(DecisionRequest request) => new()

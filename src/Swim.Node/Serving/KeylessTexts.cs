@@ -4,12 +4,15 @@ using Swim.Node.Documents;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Puts a placeholder for the concurrency key into short JSON documents, so that they become equal.</summary>
+/// <summary>
+/// Replaces the concurrency key in a short JSON workflow document with a placeholder. Documents that differ only in that key then have the
+/// same text, and share one entry in the cache of validated documents.
+/// </summary>
 internal static class KeylessTexts
 {
     private const int LengthMax = 4_096;
 
-    /// <summary>Returns the document with the placeholder, and the key. A document without such a key stays as it is.</summary>
+    /// <summary>Returns the document with the placeholder, and the key. A document without such a key is returned unchanged.</summary>
     public static (string Document, string? Key) Split(string document, string format)
     {
         var mayHaveKey = document.Length <= LengthMax && document.Contains("\"concurrency\"", StringComparison.Ordinal);

@@ -16,45 +16,51 @@ using Swim.Node.Transport;
 
 namespace Swim.Node.Serving;
 
-/// <summary>What the services need of their node.</summary>
+/// <summary>
+/// Holds the components of a running node, such as its two loops, for the API's services. <c>NodeHost</c> creates it at the end of startup.
+/// </summary>
 internal sealed record NodeParts(
     NodeOptions Options, NodeId Self, string Name, ulong ClusterId, long StartedTicks, MembershipLoop Membership, StateLoop State, Counters Counters)
     : IApiNode
 {
-    /// <summary>Places for followers of workflows.</summary>
+    /// <summary>The limit on concurrent workflow watches.</summary>
     public WatchPlaces Watches { get; } = new();
 
-    /// <summary>Takes the node out of its cluster.</summary>
+    /// <summary>The component that takes the node out of its cluster.</summary>
     public required Departure Departure { get; init; }
 
-    /// <summary>Notices a loop that stands still.</summary>
+    /// <summary>The component that detects a stalled loop.</summary>
     public required Watchdog Watchdog { get; init; }
 
-    /// <summary>Memory for the documents that are being checked.</summary>
+    /// <summary>The memory quota for documents that are being validated.</summary>
     public ReadingRoom Reading { get; } = new(Options.Memory);
 
-    /// <summary>To the other nodes.</summary>
+    /// <summary>The gRPC channels to the other nodes.</summary>
     public required PeerChannels Channels { get; init; }
 
-    /// <summary>The keys that packets are sealed with; null where the node has none.</summary>
+    /// <summary>The cluster keys that encrypt membership packets, or null if the node has none.</summary>
     public KeyKeeper? Keys { get; init; }
 
-    /// <summary>The cluster from whose backup the data directory was made. It is empty for any other directory.</summary>
+    /// <summary>
+    /// The name of the cluster from whose backup the data directory was restored, or an empty string if it wasn't restored.
+    /// </summary>
     public string RestoredFrom { get; init; } = "";
 
-    /// <summary>Null without TLS.</summary>
+    /// <summary>The TLS and access components, or null if the node has no TLS.</summary>
     public NodeSecurity? Security { get; init; }
 
     /// <summary>The pools of this node's MCP servers, whether they are connected or not.</summary>
     public IReadOnlyList<string> McpPools { get; init; } = [];
 
-    /// <summary>Cancelled when the node begins to stop.</summary>
+    /// <summary>A token that is cancelled when the node starts to shut down.</summary>
     public CancellationToken Stopping { get; init; }
 
-    /// <summary>True while it has joined, its clock is not off, and its disk takes what it writes: new work is best sent here.</summary>
+    /// <summary>
+    /// True if the node can accept new work: it has joined, it hasn't stalled, its clock is correct, and its disk isn't full.
+    /// </summary>
     public bool IsReady => WhyNotReady is null;
 
-    /// <summary>What keeps it from being ready, and what to do; null while it is ready.</summary>
+    /// <summary>The reason why the node isn't ready, with advice. It is null while the node is ready.</summary>
     public string? WhyNotReady =>
         Watchdog.Stall is { } stall ? $"{stall} Restart the node if it doesn't recover."
         : !Membership.IsReady ? WhyNotJoined
@@ -64,7 +70,10 @@ internal sealed record NodeParts(
         : State.IsDiskFull ? "The node's disk is full; it accepts no writes. Free some space."
         : null;
 
-    /// <summary>The same, or what a rollout should still wait for after this node's start.</summary>
+    /// <summary>
+    /// The reason why the node isn't ready, or else why a rolling update should still wait after this node's start. It is null if there is
+    /// neither.
+    /// </summary>
     public string? WhyNotSettled => WhyNotReady ?? State.WhyUnsettled;
 
     public string WhyNotJoined => $"The node has not joined the cluster: {JoinAdvice.For(Options, Membership)}";
@@ -93,10 +102,10 @@ internal sealed record NodeParts(
 
     public bool HasDeadlines => !Options.IsDebugged();
 
-    /// <summary>The same node, for those that serve any kind.</summary>
+    /// <summary>Converts a task for a real node to a task for the interface that simulated nodes also implement.</summary>
     public static async Task<IApiNode> AsApiAsync(Task<NodeParts> parts) => await parts.ConfigureAwait(false);
 
-    /// <summary>For what only a real node can answer.</summary>
+    /// <summary>Returns the real node behind an interface, for calls that a simulated node can't serve.</summary>
     public static NodeParts Of(IApiNode node) => node as NodeParts ?? throw ApiErrors.Of(
         StatusCode.Unimplemented, "UNIMPLEMENTED", "A simulated node serves workflows, schedules and namespaces, but not this call.");
 
@@ -111,7 +120,7 @@ internal sealed record NodeParts(
     public CallInvoker InvokerOf(MemberRecord member) =>
         member.Id == Self && OwnInvoker is { } own ? own(this) : Channels.To(member.Meta.GrpcAddress).CreateCallInvoker();
 
-    /// <summary>Lets a node without ports call itself.</summary>
+    /// <summary>Creates the invoker through which a node without ports calls itself.</summary>
     public Func<NodeParts, CallInvoker>? OwnInvoker { get; init; }
 
     public Guid NewGuid() => Guid.NewGuid();

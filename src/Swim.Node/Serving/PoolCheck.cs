@@ -9,7 +9,10 @@ using Swim.Node.Schemas;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Compares the tasks of a submitted document with what workers serve.</summary>
+/// <summary>
+/// Validates a submitted document against the handlers that the cluster's workers serve. A task that names a handler that its pool doesn't
+/// have is an error, whereas a task whose pool has no workers only causes a warning.
+/// </summary>
 internal sealed class PoolCheck(IApiNode node)
 {
     private const int NamedMax = 20;
@@ -17,7 +20,10 @@ internal sealed class PoolCheck(IApiNode node)
 
     private IEnumerable<WorkerGroup> Groups => node.Pools.GroupsOn(member => node.FindMember(member) is { IsLive: true });
 
-    /// <summary>Reads a document by the rules of this cluster. One with unknown tasks is read again, for their places.</summary>
+    /// <summary>
+    /// Parses and validates a document for this cluster. A document with unknown tools is parsed a second time, so that the errors have
+    /// their positions.
+    /// </summary>
     public async Task<WorkflowReading> ReadAsync(
         string document, string format, IReadOnlyDictionary<string, string>? included, ReaderOptions options, CancellationToken cancel)
     {
@@ -40,13 +46,15 @@ internal sealed class PoolCheck(IApiNode node)
         return WorkflowDocument.Read(document, format, options, included);
     }
 
-    /// <summary>What its tasks would wait for, and what is probably a slip.</summary>
+    /// <summary>Returns warnings about tasks that would wait for a worker, and about likely mistakes.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
         NeedsOf(definition).Where(need => !IsOwn(need)).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
             .Select(static missing => $"{missing} A task will wait.")
             .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
-    /// <summary>True where reading the document asks other nodes, so that the next reading may find otherwise.</summary>
+    /// <summary>
+    /// Returns true if validating the document queries other nodes. The result may then differ next time, and must not be cached.
+    /// </summary>
     public bool Doubts(WorkflowDefinition definition) => Doubted(definition).Any();
 
     private IEnumerable<TaskNeed> Doubted(WorkflowDefinition definition) => NeedsOf(definition).DistinctBy(static need => need.Tool)
@@ -54,12 +62,12 @@ internal sealed class PoolCheck(IApiNode node)
 
     private bool IsOwn(TaskNeed need) => node.OwnTools.Contains(need.Tool) && need.CapabilityList().Length == 0;
 
-    // True where a worker has the tool, had it a moment ago, or is about to connect from this process.
+    // Returns true if a worker has the tool, had it a moment ago, or is about to connect from this process.
     private bool IsServed(string tool) => node.OwnTools.Contains(tool) || Groups.Any(group => group.Has(tool));
 
     /// <summary>
-    /// The tools that their pools do not have, and those of unknown MCP servers, each with its message. Before one is refused, all
-    /// reachable nodes are asked: a new version may have connected to one of them just now.
+    /// Returns the tools that their pools don't have, and the tools of unknown MCP servers, each with an error message. All reachable nodes
+    /// are queried before a tool is rejected, because a worker with a new version may have just connected to one of them.
     /// </summary>
     private async Task<Dictionary<string, Wording>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
     {
@@ -71,7 +79,7 @@ internal sealed class PoolCheck(IApiNode node)
         return doubted.Select(need => (need.Tool, Why: WhyUnknown(need, pools))).Where(static one => !one.Why.IsEmpty).ToDictionary();
     }
 
-    // Empty where its task may wait.
+    // Returns an empty message if the task may simply wait for a worker.
     private static Wording WhyUnknown(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
     {
         var pool = pools[need.Pool];
@@ -96,7 +104,7 @@ internal sealed class PoolCheck(IApiNode node)
         }
         catch (RpcException)
         {
-            // Only those count that can be reached.
+            // Only the nodes that can be reached are considered.
             return [];
         }
     }

@@ -7,12 +7,15 @@ using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Checks the names and IDs in a request. Throws what the caller must be told.</summary>
+/// <summary>Validates the names and IDs in an API request, and throws an API error if one is invalid.</summary>
 internal static class RequestText
 {
     private const int NameBytesMax = 255;
 
-    /// <summary>The only way to a namespace, so that no method can forget to ask whether the caller may use it.</summary>
+    /// <summary>
+    /// Returns a request's namespace, after checking that the caller may use it. Every method gets its namespace here, so that none can
+    /// omit that check.
+    /// </summary>
     public static string NamespaceOf(string text, ServerCallContext context)
     {
         Check("namespace", text);
@@ -21,7 +24,7 @@ internal static class RequestText
         return name;
     }
 
-    /// <summary>The namespace that a request means. It checks no rights.</summary>
+    /// <summary>Returns the namespace, or <c>default</c> if it is empty. This method doesn't check permissions.</summary>
     public static string OrDefault(string @namespace) => @namespace.Length == 0 ? "default" : @namespace;
 
     public static WorkflowId IdOf(string text) => WorkflowId.TryParse(text, out var id)

@@ -9,7 +9,10 @@ using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Checks the workflows that the handlers of one worker return, as a submission is checked.</summary>
+/// <summary>
+/// Validates the child workflows that one worker's handlers return as their results, by the same rules as a submission. It converts each to
+/// the result of the handler's attempt.
+/// </summary>
 internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
 {
     private readonly WorkflowCompiler _compiler = new(node);
@@ -44,7 +47,10 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
         }
     }
 
-    /// <summary>Asks for the worker's grants. Those of the submitter alone would let it do whatever any submitter may.</summary>
+    /// <summary>
+    /// Throws unless the worker's token has the grants that the workflow needs. If only the submitter's grants were checked, a worker could
+    /// do anything that any submitter may do.
+    /// </summary>
     public ReadDocument Admit(ReadDocument read)
     {
         if (worker is null || GuardedTools.LackedByWorker(worker.Grants, read.Definition).FirstOrDefault() is not { } grant) return read;
@@ -53,7 +59,10 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
         throw denial.ToException();
     }
 
-    /// <summary>A worker's answer may need a higher level than its workflow. Returns why the cluster cannot use it, or null.</summary>
+    /// <summary>
+    /// Raises the cluster's language level, because a worker's result may use newer features than its workflow does. Returns null on
+    /// success, or the failure for the attempt.
+    /// </summary>
     public async Task<TaskFailure?> RaiseLevelAsync(int level, CancellationToken cancel)
     {
         var reply = _raisedTo >= level ? null : await node.AskAsync(new RaiseLevelCommand(level), cancel).ConfigureAwait(false);

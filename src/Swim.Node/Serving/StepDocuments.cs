@@ -7,12 +7,15 @@ using Swim.Node.Calls;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Compiles the documents of one decision. Each is read once for all inputs of the same shape. It throws the API's errors.</summary>
+/// <summary>
+/// Compiles the workflow documents for the calls in one decision of a workflow method, and removes duplicates. A document is parsed only
+/// once for all inputs that have the same shape. Failures are thrown as API errors.
+/// </summary>
 internal sealed class StepDocuments(WorkflowCompiler compiler, Func<ReadDocument, ReadDocument> admit, IReadOnlyList<string> written)
 {
     private const int ShapesMax = 64;
 
-    // A large document could otherwise be read again for each of many calls.
+    // A limit on the total work. A large document could otherwise be parsed again for each of many calls.
     private const int WorkMax = 16 * JournalLimits.DecisionBytesMax;
 
     private readonly Dictionary<int, List<(InputQuestions Questions, int Index)>> _readings = [];
@@ -20,7 +23,7 @@ internal sealed class StepDocuments(WorkflowCompiler compiler, Func<ReadDocument
     private readonly List<byte[]> _canonical = [];
     private long _work;
 
-    /// <summary>The different definitions of the calls so far.</summary>
+    /// <summary>The distinct definitions of the calls so far, in canonical form.</summary>
     public IReadOnlyList<byte[]> Canonical => _canonical;
 
     /// <summary>The language level that every member needs for these definitions.</summary>
@@ -28,7 +31,10 @@ internal sealed class StepDocuments(WorkflowCompiler compiler, Func<ReadDocument
 
     public long Bytes { get; private set; }
 
-    /// <summary>Checks a document with an input, and returns its place in <see cref="Canonical"/>. The caller holds the room to read.</summary>
+    /// <summary>
+    /// Validates a document with an input, and returns its index in <see cref="Canonical"/>. The caller must have reserved the memory for
+    /// parsing.
+    /// </summary>
     public async ValueTask<int> AddAsync(int document, RunInput input, CancellationToken cancel)
     {
         if (document < 0 || document >= written.Count)

@@ -9,7 +9,10 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
 namespace Swim.Node.Serving;
 
-/// <summary>Serves the workflow methods of one connection: it checks their answers and reads their journals. It is thread-safe.</summary>
+/// <summary>
+/// Serves the workflow methods of one worker connection: it validates their decisions, and reads their journals for replay. This class is
+/// thread-safe.
+/// </summary>
 internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -18,7 +21,10 @@ internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
     private readonly WorkflowCompiler _compiler = new(node);
     private readonly ReturnedWorkflows _returned = new(node, worker);
 
-    /// <summary>Must see each output before the worker does. A worker may read only the journals of the decisions that it holds.</summary>
+    /// <summary>
+    /// Tracks which decisions are assigned to the worker, because it may read only the journals of those. Call this for each output before
+    /// the worker receives it.
+    /// </summary>
     public void OnOutput(WorkerOutput output)
     {
         if (output is AssignToWorker { Dispatch.ForWorker: { Decide: { } decide } terms } assign)
@@ -27,7 +33,7 @@ internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
             _assigned.TryRemove(release.Token, out _);
     }
 
-    /// <summary>Returns the end of the attempt: the checked answer as its output, or the failure that blocks the run.</summary>
+    /// <summary>Returns the attempt's result: either the validated decision as its output, or the failure that blocks the run.</summary>
     public async Task<ResultInput> ReadAsync(string token, V1.DecisionAnswer answer, CancellationToken cancel)
     {
         var steps = new StepDocuments(_compiler, _returned.Admit, answer.Documents);
@@ -39,7 +45,7 @@ internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
             : new ResultInput(token, AttemptOutcomeKind.Failed, default, failure);
     }
 
-    /// <summary>Returns the next page, or one that says why there is none.</summary>
+    /// <summary>Returns the next page of a journal, or a page with an error if it can't be read.</summary>
     public async Task<V1.NodeMessage> ReadJournalAsync(string token, V1.ReadJournal read, CancellationToken cancel) =>
         new() { Token = token, Journal = await PageAsync(token, read.After, cancel).ConfigureAwait(false) };
 
@@ -65,7 +71,7 @@ internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
     {
         if (!_assigned.TryGetValue(token, out var command))
             return new V1.JournalPage { Error = "This stream holds no decision with that token." };
-        // Nothing precedes the first decision, and the core would take 0 for the last one.
+        // The journal is empty before the first decision, and the core would interpret 0 as the latest decision.
         if (command.Until == 0) return new V1.JournalPage { FromStart = after != 0 };
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         if (node.HasDeadlines) deadline.CancelAfter(Patience);

@@ -11,34 +11,40 @@ using Swim.V1;
 
 namespace Swim.Node.Serving;
 
-/// <summary>A workflow as a client or a handler wrote it.</summary>
+/// <summary>
+/// The source text of a workflow, as a client or a handler has provided it: its document, any included documents, and its input.
+/// </summary>
 internal sealed record WorkflowSource(string Document, string Format, IReadOnlyDictionary<string, string>? Included, string InputJson)
 {
     /// <inheritdoc cref="ReaderOptions.IsStep"/>
     public bool IsStep { get; init; }
 
-    /// <summary>Characters of all its documents and their paths.</summary>
+    /// <summary>The number of characters in all the documents, and in the paths of the included documents.</summary>
     public int Length { get; } =
         Document.Length + (Included is { Count: > 0 } ? Included.Sum(static one => one.Key.Length + one.Value.Length) : 0);
 }
 
-/// <summary>A workflow as it was read, and its definition and input in the form that is stored.</summary>
+/// <summary>A validated workflow, with its definition and input in the canonical form that is stored.</summary>
 internal sealed record CompiledWorkflow(ReadDocument Read, byte[] Definition, byte[] Input);
 
-/// <summary>Checks documents by the rules of this cluster, within the node's memory for reading. Throws the API's errors.</summary>
+/// <summary>
+/// Parses and validates workflow documents for this cluster, and converts them to the canonical form that is stored. It caches the results,
+/// and stays within the node's memory quota for parsing. Failures are thrown as API errors.
+/// </summary>
 internal sealed class WorkflowCompiler(IApiNode node)
 {
     private const int ProblemsMax = 100;
     private const string InputField = "input_json";
 
-    // Characters that are read without waiting for room: no more threads than there are can do so at once.
+    // Text up to this length is parsed without reserving memory. The number of threads already limits how many such parses run at once.
     private const int SmallLength = 4_096;
 
     private readonly PoolCheck _pools = new(node);
 
     /// <summary>
-    /// Gives the same bytes and refusals as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext)"/>, from one reading for all
-    /// that differ only in labels and a concurrency key. The definition that was read may have placeholders for these.
+    /// Returns the same bytes and errors as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext)"/>, but parses only once for
+    /// all submissions that differ only in their labels and concurrency key. The parsed definition in the result may have placeholders for
+    /// those.
     /// </summary>
     public async ValueTask<CompiledWorkflow> CompileSharedAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
@@ -48,7 +54,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
         return await shared.ConfigureAwait(false) ?? await CompileAsync(request.ToWire(), context).ConfigureAwait(false);
     }
 
-    /// <summary>With the submission's labels and consistency, and only with tools that its caller may use.</summary>
+    /// <summary>Compiles a submission with its labels and consistency, and checks that the caller may use its tools.</summary>
     public async ValueTask<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
         var consistency = ReadConsistency(request.Consistency);
@@ -67,8 +73,8 @@ internal sealed class WorkflowCompiler(IApiNode node)
     }
 
     /// <summary>
-    /// <paramref name="admit"/> may refuse or change what was read; it is asked each time, whoever has sent the document before. The size
-    /// of the result is the caller's to check.
+    /// Compiles a workflow. The callback can reject or change the parsed document. It runs on every call, even for a cached document,
+    /// because the cache is shared by all callers. The caller must check the size of the result.
     /// </summary>
     public async ValueTask<CompiledWorkflow> CompileAsync(
         WorkflowSource source, Func<ReadDocument, ReadDocument> admit, CancellationToken cancel)
@@ -79,15 +85,17 @@ internal sealed class WorkflowCompiler(IApiNode node)
         return new CompiledWorkflow(read, read.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
     }
 
-    /// <summary>Reads a document, unless it was read lately. The caller holds the room for that.</summary>
+    /// <summary>Parses a document, unless it is cached. The caller must have reserved the memory for parsing.</summary>
     public async ValueTask<ReadDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
         node.Documents.Find(source, input, node.Sight) ?? await ReadAsync(source, input, cancel).ConfigureAwait(false);
 
-    /// <summary>Waits for the room to read these texts. Returns null if they need none.</summary>
+    /// <summary>
+    /// Waits until the memory for parsing these strings is reserved. Returns null if they are too small to need a reservation.
+    /// </summary>
     public async ValueTask<IDisposable?> EnterIfLargeAsync(string[] texts, CancellationToken cancel) =>
         texts.Sum(static text => text.Length) <= SmallLength ? null : await EnterAsync(texts, cancel).ConfigureAwait(false);
 
-    /// <summary>The definition, or all that is wrong. The input is not known yet, so paths into it are not looked at.</summary>
+    /// <summary>Returns either the definition or all errors. The input isn't known yet, so references to it aren't checked.</summary>
     public async Task<(WorkflowDefinition? Definition, IReadOnlyList<DocumentError> Problems)> ValidateAsync(
         ValidateWorkflowRequest request, CancellationToken cancel)
     {
@@ -140,7 +148,8 @@ internal sealed class WorkflowCompiler(IApiNode node)
         return await TryFillAsync(template, key, input, request, context).ConfigureAwait(false);
     }
 
-    // Returns null if the submission has to be compiled as it was written.
+    // Parses a template, or takes it from the cache, and fills in the labels and the concurrency key. Returns null if the submission must
+    // be compiled from its original text instead.
     private async ValueTask<CompiledWorkflow?> TryFillAsync(
         string template, string? key, DocumentNode? input, SubmitWorkflowRequest request, ServerCallContext context)
     {
@@ -152,7 +161,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
         }
         catch (RpcException) when (key is not null)
         {
-            // The columns in a refusal must be those of the original text.
+            // The column numbers in an error must refer to the original text.
             return null;
         }
 
@@ -175,7 +184,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
         var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var definition)) throw Refuse(reading.Errors);
         var read = new ReadDocument(definition) { Questions = options.Input.Questions };
-        // A submission of the same text must not find what only a step may have.
+        // Don't cache a document that is valid only as a step, because a submission with the same text would then be accepted.
         var isOnlyForSteps = source.IsStep && definition.AllTasks.Any(static task => task is { RunsWorkflow: true, Compensation: not null });
         if (!isOnlyForSteps && !_pools.Doubts(definition)) node.Documents.Keep(source, options.Input, sight, read);
         return read;
@@ -212,7 +221,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
         return RunLabels.FaultIn(labels) is { } fault ? throw ApiErrors.Invalid(fault) : labels;
     }
 
-    // Null leaves it to the document.
+    // Returns null if the document's own setting applies.
     private static WorkflowConsistency? ReadConsistency(string consistency) => consistency switch
     {
         "" => null,

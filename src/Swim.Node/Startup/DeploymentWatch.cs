@@ -8,7 +8,10 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Startup;
 
-/// <summary>Says when a node is deployed wrongly: its directory is in a bad place or has gone, or it finds no cluster.</summary>
+/// <summary>
+/// Detects problems with a node's deployment. It warns about an unsuitable file system, conflicting settings, and a node that can't join
+/// its cluster. It fails the node if the data directory disappears or another process takes it over.
+/// </summary>
 internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, DeploymentLog log)
 {
     // Nodes that start together need a moment to find each other.
@@ -21,7 +24,7 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
 
     private bool IsDirectoryMissing => FileSystems.StaysMissing([.. Identity.Files.Select(disk.PathOf)]);
 
-    /// <summary>What has happened and what to do, once the data is gone or another process has taken it over; null until then.</summary>
+    /// <summary>Returns an error message if the data is gone or another process has taken it over. Otherwise, returns null.</summary>
     public string? FindLoss() => _isSwapped || disk.HasLostFile || IsDirectoryMissing
         ? $"The data directory {_path}, or a file in it, was deleted or moved while the node ran. The node accepts nothing more. "
             + "Keep the directory away from deployments and clean-ups, and start again."
@@ -47,7 +50,9 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
         if (options.MemoryMib is { } mib && mib > availableMib) log.MemoryUnavailable(mib, availableMib);
     }
 
-    /// <summary>Runs until the node stops. Each sync notices a loss at once, but an idle node makes none.</summary>
+    /// <summary>
+    /// Checks periodically until the node stops. Every sync detects a lost file immediately, but an idle node doesn't sync.
+    /// </summary>
     public Task RunAsync(MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
     {
         var trustsLock = !disk.Fence.ChecksEveryWrite;
@@ -56,7 +61,7 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    // It has a thread of its own, since waking the pool of an idle process costs several times as much as a look.
+    // This runs on a dedicated thread, because waking the thread pool of an idle process costs several times as much as a check.
     private void Run(bool trustsLock, MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
     {
         for (var looks = 0L; !stopping.IsCancellationRequested; looks++)
@@ -75,7 +80,7 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
             }
             catch (Exception fault) when (OutOfMemory.Caused(fault))
             {
-                // Failing the task would need memory too, and abort the process. The next look finds whatever this one has missed.
+                // Faulting the task would need memory too, and would abort the process. The next check finds anything that this one missed.
                 Thread.Sleep(LookPeriod);
             }
         }

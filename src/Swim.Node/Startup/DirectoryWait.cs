@@ -7,7 +7,8 @@ using Swim.Node.Observability;
 namespace Swim.Node.Startup;
 
 /// <summary>
-/// Starts a node once another process has released its directory. That process closes its ports first, so those are free by then too.
+/// Starts a node as soon as another process has released its data directory, for up to the configured <c>LockWait</c>. That process closes
+/// its ports first, so they are free by then too.
 /// </summary>
 internal sealed class DirectoryWait(NodeOptions options, ILoggerFactory? loggers, Action? onWaiting)
 {
@@ -18,7 +19,7 @@ internal sealed class DirectoryWait(NodeOptions options, ILoggerFactory? loggers
 
     private bool HasTime => Stopwatch.GetElapsedTime(_begun) < options.LockWait;
 
-    /// <exception cref="DirectoryInUseException">The directory is still taken after <see cref="NodeOptions.LockWait"/>.</exception>
+    /// <exception cref="DirectoryInUseException">The directory is still locked after <see cref="NodeOptions.LockWait"/>.</exception>
     public async Task<NodeHost> RunAsync(Func<Task<NodeHost>> start, CancellationToken cancel)
     {
         while (true)
@@ -29,7 +30,7 @@ internal sealed class DirectoryWait(NodeOptions options, ILoggerFactory? loggers
             }
             catch (DirectoryInUseException) when (HasTime)
             {
-                // A third process was quicker.
+                // A third process took the directory first.
             }
 
             if (!_isTold) Tell();

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Primitives;
 namespace Swim.Node.Startup;
 
 /// <summary>
-/// Endpoints that are mapped when the first request comes. An application calls its own node without a socket, so the ports of a single
-/// instance may never get one.
+/// An endpoint source that maps its endpoints only when the first request arrives, which speeds up startup. An application calls its own
+/// node without a socket, so the ports of a single instance may never get a request.
 /// </summary>
 internal sealed class LazyEndpoints(IEndpointRouteBuilder web, Action<IEndpointRouteBuilder> map) : EndpointDataSource
 {

@@ -3,7 +3,10 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Startup;
 
-/// <summary>Lets the attempts of a node end before it stops. Workers in other processes are not awaited: they continue at other nodes.</summary>
+/// <summary>
+/// Drains a node before it stops: the node accepts no new tasks, and its running attempts get time to finish. It doesn't wait for workers
+/// in other processes, because they continue through other nodes.
+/// </summary>
 internal sealed class NodeDrain(NodeParts node)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(20);
@@ -17,10 +20,13 @@ internal sealed class NodeDrain(NodeParts node)
         return scheduler;
     });
 
-    /// <summary>Takes no new tasks, and says so. However the process ends from now on, that counts as a stop and not as a crash.</summary>
+    /// <summary>
+    /// Stops accepting new tasks, and announces that. From now on, any exit of the process counts as a graceful shutdown instead of a
+    /// crash.
+    /// </summary>
     public void Begin() => node.State.SetDraining(true, node.Membership.AnnounceDraining);
 
-    /// <summary>Begins, and gives built-in tools that much time.</summary>
+    /// <summary>Starts draining, and waits up to <paramref name="time"/> for the built-in tools to finish.</summary>
     public async Task RunAsync(TimeSpan time, CancellationToken cancel)
     {
         var begun = Stopwatch.GetTimestamp();
@@ -29,13 +35,13 @@ internal sealed class NodeDrain(NodeParts node)
             await Task.Delay(LookPeriod, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>Waits a moment for the last results to reach the other owners, which would else run those tasks again.</summary>
+    /// <summary>Waits briefly for the last results to reach the other owners, which would otherwise run those tasks again.</summary>
     public async Task HandOverAsync(CancellationToken cancel)
     {
         if (node.State.PlansAmong != 1) await Task.Delay(HandOverTime, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // A loop that stands still never answers.
+    // A stalled state loop never responds, so the wait has a timeout.
     private async Task<bool> MayBeBusyAsync()
     {
         var look = node.State.LookAsync();

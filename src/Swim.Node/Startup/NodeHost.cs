@@ -58,6 +58,8 @@ public sealed class NodeHost : IAsyncDisposable
     private const int Stopped = 1, Aborted = 2;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly NodeOptions _options;
+
+    // The application's loggers. It is null for a standalone node, so it also tells whether the node runs in an application.
     private readonly ILoggerFactory? _loggers;
     private readonly Counters _counters = new();
     private readonly PeerChannels _channels = new();
@@ -82,8 +84,12 @@ public sealed class NodeHost : IAsyncDisposable
     private NodeSecurity? _security;
     private bool _hadData;
     private int _isDataLost;
+
+    // The epoch from which this node's stored state dates. It changes when the node rejoins without data after a removal.
     private ulong _stateSince;
     private int _isRemoved;
+
+    // 0 while the node runs, and then `Stopped` or `Aborted`.
     private int _endedAs;
     private volatile bool _hasSyncFailed;
     private UdpPort? _udp;
@@ -111,10 +117,10 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>Gets the UDP port on which the node listens for membership packets.</summary>
     public int UdpPort { get; private set; }
 
-    /// <summary>What the API is served from.</summary>
+    /// <summary>The components that the API's services use.</summary>
     internal NodeParts Parts => _parts.Task.Result;
 
-    /// <summary>All that is served on the TCP ports.</summary>
+    /// <summary>All endpoints that are served on the TCP ports.</summary>
     internal IEnumerable<Endpoint> Endpoints => ((IEndpointRouteBuilder)_web).DataSources.SelectMany(static source => source.Endpoints);
 
     /// <summary>Gets a value indicating whether the node has joined its cluster, or has no other nodes to join.</summary>
@@ -132,7 +138,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     internal LinuxDisk Disk => _disk;
 
-    /// <summary>True to stop without a farewell, so that the attempts that ran here count as lost rather than interrupted.</summary>
+    /// <summary>
+    /// True to stop without notifying the other members, so that the attempts that ran here count as lost instead of interrupted.
+    /// </summary>
     internal bool CountsAsCrash { get; set; }
 
     /// <summary>True if a restart can't help, because the node was stopped or removed, or can't trust its directory.</summary>
@@ -162,7 +170,7 @@ public sealed class NodeHost : IAsyncDisposable
     public static Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default) =>
         new DirectoryWait(options, null, null).RunAsync(() => StartAsync(options, null, cancellation), cancellation);
 
-    /// <summary>The same for a node that writes to the log of its application. It does not wait for the directory.</summary>
+    /// <summary>Starts a node without waiting for its directory. A node in an application passes the application's loggers.</summary>
     internal static async Task<NodeHost> StartAsync(
         NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation, Action<NodeHost>? onStarted = null,
         DirectoryFence? fence = null)
@@ -177,7 +185,7 @@ public sealed class NodeHost : IAsyncDisposable
         }
         catch
         {
-            // The next try needs the directory and the ports.
+            // Release the directory and the ports, because the next attempt needs them.
             for (var tries = 0; tries < TriesWithoutMemory; tries++)
             {
                 try
@@ -212,12 +220,14 @@ public sealed class NodeHost : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
 
-    /// <summary>Releases whatever a failed or half-started node holds. If it runs out of memory, call it again.</summary>
+    /// <summary>
+    /// Releases the resources of a node that has failed or has only partly started. If this method runs out of memory, call it again.
+    /// </summary>
     internal async Task AbortAsync()
     {
         if (Interlocked.CompareExchange(ref _endedAs, Aborted, 0) == Stopped) return;
 
-        // A node that never started has no loop, and its half-read state may be what fills the heap.
+        // A node that never started has no running loop, and its partly loaded state may be what fills the heap.
         if (_membership is null && _state is not null)
         {
             _state.Dispose();
@@ -235,7 +245,8 @@ public sealed class NodeHost : IAsyncDisposable
         if (_deployment.FindLossAfterStop() is { } loss) OnFatal(new DiskException(loss));
     }
 
-    // Any part may be missing after a failed start. The directory is released after the ports, which its next owner opens at once.
+    // Any component may be missing after a failed start. The directory is released after the ports, because its next owner opens the ports
+    // immediately.
     private Task ReleaseAsync() => (_shutdown ??= new ShutdownSequence(_log?.Faults)
         .Close("the watchdog", _watchdog)
         .Await("Stopping the pools", () => _pools.DisposeAsync().AsTask())
@@ -266,14 +277,14 @@ public sealed class NodeHost : IAsyncDisposable
         RestoreMarks.Check(_disk, _options.Cluster);
 
         if (fence is not null) _disk.Fence = fence;
-        // A shared file system may forget a lock when it reconnects.
+        // A shared file system may lose a lock when it reconnects.
         _disk.Fence.ChecksEveryWrite = FileSystems.IsShared(FileSystems.KindOf(path)) || _disk.IsLockFree();
         if (_disk.Fence.ChecksEveryWrite) _disk.Fence.WriteToken(_disk);
     }
 
     private async Task StartAsync(DirectoryFence? fence, CancellationToken cancellation)
     {
-        // A node that is alone in its application is called without a socket.
+        // A single node in an application is called only in-process, so it needs less warm-up.
         var expectsCalls = _loggers is null || _options.Seeds.Count > 0 || _options.Discovery is not null;
         _ = expectsCalls ? WarmUp.OfClusterAsync() : WarmUp.OfOneNodeAsync();
         _web = BuildWeb();
@@ -311,7 +322,7 @@ public sealed class NodeHost : IAsyncDisposable
         UdpPort = udp.Port;
         MapServices(expectsCalls);
         _connectionFaults = new ConnectionFaults(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
-        // Requests wait for the node until it has published itself: the ports must be known before.
+        // The server starts before the loops, because the node announces its ports. Requests wait until `_parts` has been published.
         await _web.StartAsync(cancellation).ConfigureAwait(false);
         (GrpcPort, HttpPort) = WebHosting.PortsOf(_web);
         replica.SetSearchingForPeers(identity.WasMember);
@@ -353,7 +364,7 @@ public sealed class NodeHost : IAsyncDisposable
         else if (refusal.StatusCode == StatusCode.Unauthenticated) _log.Security.NoTrust(peer, $"it says: {refusal.Status.Detail}");
     }
 
-    // Before anything can be counted.
+    // This must run before anything is measured, because earlier measurements would be missed.
     private void MeasureFromHere()
     {
         _metrics = new NodeMetrics(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
@@ -373,7 +384,7 @@ public sealed class NodeHost : IAsyncDisposable
             ClusterId = clusterId,
             Seeds = [.. _options.Seeds.Select(static seed => seed.ToString())],
             HasDiscovery = _options.Discovery is not null,
-            // Without seeds, discovery decides whether a new node may begin alone.
+            // Without seeds, discovery decides whether a new node may start a cluster on its own.
             Bootstrap = _options.Bootstrap && _options.Seeds.Count > 0,
             InitialMembers = _options.InitialMembers ?? 0,
             RemoveDeadAfter = _options.RemoveDeadAfter,
@@ -424,7 +435,7 @@ public sealed class NodeHost : IAsyncDisposable
             Departure = new Departure(_state, _membership, _log.Ephemeral, _options.Clock, StopAsync, _stopping.Token),
         };
         _security?.Start(_state, _membership, _channels, GrpcPort, OnFatal);
-        // Last: a call that waits for this would else be an input before the start.
+        // This comes last. A waiting call could otherwise post an input before the loops have started.
         _parts.SetResult(parts);
     }
 
@@ -457,11 +468,11 @@ public sealed class NodeHost : IAsyncDisposable
             var bind = IPAddress.Parse(_options.Bind);
             kestrel.Listen(bind, _options.GrpcPort, listen => Serve(listen, HttpProtocols.Http2, _grpcPlaces));
             kestrel.Listen(bind, _options.HttpPort, listen => Serve(listen, HttpProtocols.Http1, new ConnectionPlaces(_counters, 1)));
-            // Our clients shake hands below their HTTP handler, which so says http.
+            // Swim's clients perform the TLS handshake below their HTTP handler, so their requests have the scheme http.
             kestrel.AllowAlternateSchemes = _options.HasTls;
             kestrel.Limits.Http2.MaxStreamsPerConnection = 1_024;
             kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
-            // Each message of gRPC and each route has a limit of its own, and an answer that says so.
+            // Each gRPC message and each HTTP route has its own size limit, with a specific error message.
             kestrel.Limits.MaxRequestBodySize = null;
         });
         if (_options.NoPorts) PortlessNode.ReplaceServer(builder.Services);
@@ -517,7 +528,7 @@ public sealed class NodeHost : IAsyncDisposable
             Visitor.Of(http, await _parts.Task.WaitAsync(http.RequestAborted).ConfigureAwait(false), isInApplication: false);
     }
 
-    // Puts the gate before all that is added after it.
+    // Adds the access checks, which apply to all middleware that is added afterward.
     private void Guard(NodeSecurity security)
     {
         _web.Use(async (HttpContext http, RequestDelegate next) =>
@@ -542,7 +553,8 @@ public sealed class NodeHost : IAsyncDisposable
         _state.OnPieceWritten(step);
     }
 
-    // An exception from here would end the process, so it waits for the application to release some memory.
+    // An exception from this method would end the process. So if memory runs out, it waits for the application to release some, and tries
+    // again.
     private void OnFatal(Exception failure)
     {
         for (var tries = 1; ; tries++)
@@ -569,7 +581,7 @@ public sealed class NodeHost : IAsyncDisposable
             failure = failure.Message == loss ? failure : new DiskException(loss, failure);
         }
 
-        // After a failed sync, the page cache may hold records that the disk lacks.
+        // After a failed sync, the page cache may hold records that aren't on the disk, so a restart can't trust the log.
         if ((failure as DiskSyncException ?? failure.InnerException) is DiskSyncException) _hasSyncFailed = true;
         _watchdog?.Stop();
         _log.Fatal(failure.Message, failure);

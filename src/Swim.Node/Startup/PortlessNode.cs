@@ -16,7 +16,7 @@ internal static class PortlessNode
     /// <summary>Replaces Kestrel. The web host itself remains, because it provides the node's metrics and logging.</summary>
     public static void ReplaceServer(IServiceCollection services) => services.AddSingleton<IServer, ClosedServer>();
 
-    /// <summary>A member that its peers can't reach would run their jobs a second time.</summary>
+    /// <summary>Throws if the node has peers. A member that its peers can't reach would run their jobs a second time.</summary>
     /// <exception cref="IOException">The data directory belongs to a cluster with other members.</exception>
     public static void CheckIsAlone(NodeOptions options, IDisk disk)
     {

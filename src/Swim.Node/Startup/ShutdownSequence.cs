@@ -6,7 +6,8 @@ namespace Swim.Node.Startup;
 /// <summary>The steps that stop a node, in order. A step that fails is logged, and doesn't keep the next one from running.</summary>
 internal sealed class ShutdownSequence(FaultLog? faults)
 {
-    // A step may also rethrow an earlier lack of memory, which no retry would cure.
+    // A step is retried if it runs out of memory. The retries are limited, because a step may also rethrow an earlier out-of-memory
+    // exception.
     private const int TriesPerStep = 5;
 
     private readonly Queue<(string Name, Func<Task?> Run)> _steps = [];
@@ -26,7 +27,7 @@ internal sealed class ShutdownSequence(FaultLog? faults)
 
     public ShutdownSequence Close(string name, IDisposable? owned) => Run($"Closing {name}", () => owned?.Dispose());
 
-    /// <summary>Runs the steps that are left, so a call that has run out of memory can be repeated.</summary>
+    /// <summary>Runs the remaining steps. A call that has run out of memory can therefore be repeated.</summary>
     public async Task RunAsync()
     {
         while (_steps.TryPeek(out var step))

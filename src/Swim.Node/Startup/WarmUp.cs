@@ -14,8 +14,8 @@ using Swim.Node.Workers.Http;
 namespace Swim.Node.Startup;
 
 /// <summary>
-/// Runs one workflow on cores in memory, without disk or network. The runtime compiles meanwhile what could not be compiled ahead,
-/// so the first real workflow does not wait for that.
+/// Runs one small workflow on in-memory state machines, without a disk or a network, while the node starts. This makes the JIT compile the
+/// code that couldn't be compiled ahead of time, so that the first real workflow doesn't wait for it.
 /// </summary>
 internal sealed class WarmUp(int nodes, string document, string format)
 {
@@ -40,10 +40,10 @@ internal sealed class WarmUp(int nodes, string document, string format)
 
     private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
 
-    /// <summary>Begins it with three nodes, once in a process. Gives the workflow as it ended.</summary>
+    /// <summary>Starts the warm-up with three nodes, once per process. The result is the finished workflow.</summary>
     public static Task<V1.Workflow?> OfClusterAsync() => OfCluster.Value;
 
-    /// <summary>Does the same without replication and YAML, which the single instance of an application may never need.</summary>
+    /// <summary>Starts a warm-up without replication and YAML, which a single instance of an application may never need.</summary>
     public static Task<V1.Workflow?> OfOneNodeAsync() => OfOneNode.Value;
 
     private static Lazy<Task<V1.Workflow?>> Once(int nodes, string document, string format) =>
@@ -81,7 +81,7 @@ internal sealed class WarmUp(int nodes, string document, string format)
         return _reply is Shown shown ? ProtoMapping.ToProto(shown.View) : null;
     }
 
-    // Through each node, so that it is forwarded too.
+    // The command is sent to every node, so that the forwarding code runs too.
     private async Task AskAsync(Command command)
     {
         _reply = null;
@@ -94,7 +94,7 @@ internal sealed class WarmUp(int nodes, string document, string format)
         }
     }
 
-    // One output of any core; false when there is none.
+    // Executes one output of any node. Returns false if there is none.
     private async Task<bool> CarryAsync()
     {
         foreach (var (node, kernel) in _kernels)

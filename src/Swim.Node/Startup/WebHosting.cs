@@ -7,8 +7,9 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Node.Startup;
 
 /// <summary>
-/// The web server inside a node. What configures it is <see cref="Configuration.NodeOptions"/> alone: no appsettings.json of the directory that the program was started in,
-/// which is not watched either, no ASPNETCORE_ or DOTNET_ variables. Signals are the program's, of which a node may be one part.
+/// Creates the web server inside a node. Only <see cref="Configuration.NodeOptions"/> configures it: it doesn't read or watch
+/// appsettings.json, and it ignores the ASPNETCORE_ and DOTNET_ variables. It also leaves signals to the hosting program, of which the node
+/// may be only one part.
 /// </summary>
 internal static class WebHosting
 {
@@ -20,14 +21,15 @@ internal static class WebHosting
         return builder;
     }
 
-    /// <summary>Of a node's server that has started.</summary>
+    /// <summary>Returns the ports of a node's server that has started, or zeros if the node has no ports.</summary>
     public static (int Grpc, int Http) PortsOf(WebApplication web)
     {
         var ports = web.Urls.Select(static url => new Uri(url).Port).ToList();
         return ports.Count == 0 ? (0, 0) : (ports[0], ports[1]);
     }
 
-    // Listeners select meters by name, so the long-lived streams between nodes would count as the application's own slow requests.
+    // Turns off ASP.NET Core's request metrics. Listeners select meters by name, so the long-lived streams between nodes would count as
+    // slow requests of the application.
     private sealed class NoRequestMetrics : IStartupFilter
     {
         public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(static serve => context =>
@@ -37,7 +39,7 @@ internal static class WebHosting
         }));
     }
 
-    // The usual one takes SIGINT, SIGTERM and SIGQUIT for itself, so that they no longer end the process.
+    // The default lifetime handles SIGINT, SIGTERM and SIGQUIT, so those signals would no longer end the process.
     private sealed class NoLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

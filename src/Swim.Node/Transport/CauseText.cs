@@ -1,6 +1,9 @@
 namespace Swim.Node.Transport;
 
-/// <summary>Says why a request failed. .NET keeps the cause, such as an untrusted certificate, in the innermost exception.</summary>
+/// <summary>
+/// Formats the reason why an HTTP request failed. .NET keeps the actual cause, such as an untrusted certificate, in the innermost
+/// exception.
+/// </summary>
 internal static class CauseText
 {
     public static string Of(Exception fault)

@@ -6,26 +6,31 @@ using Swim.Node.Trust;
 
 namespace Swim.Node.Transport;
 
-/// <summary>One gRPC channel for each address of another node; reconnects quickly and notices a dead link by keep-alive pings.</summary>
+/// <summary>
+/// Caches one gRPC channel for each address of another node. The channels reconnect quickly, and detect a dead connection with keep-alive
+/// pings. All of them are replaced when this node's certificate is renewed.
+/// </summary>
 internal sealed class PeerChannels : IDisposable
 {
     private const int MessageBytesMax = 32 << 20;
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
-    // Longer than the deadline of any call between nodes.
+    // A replaced channel stays open this long, which exceeds the deadline of any call between nodes.
     private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(6);
     private volatile Generation _current = new();
 
-    /// <summary>Null for clear text. Set before the first call.</summary>
+    /// <summary>The node's TLS configuration, or null for plaintext. Set it before the first call.</summary>
     public NodeTls? Tls { get; set; }
 
-    /// <summary>Cancelled when the channels of this moment are replaced; a stream should then move to a new one.</summary>
+    /// <summary>A token that is cancelled when the current channels are replaced. A stream should then move to a new channel.</summary>
     public CancellationToken Replaced => _current.Replaced.Token;
 
-    /// <summary>The channel to <c>host:port</c>.</summary>
+    /// <summary>Returns the channel to <c>host:port</c>, and opens it if necessary.</summary>
     public GrpcChannel To(string address) => _current.Channels.GetOrAdd(address, Open);
 
-    /// <summary>Further calls get new connections, and so show the newest certificate. Those under way may finish.</summary>
+    /// <summary>
+    /// Replaces all channels, so that later calls open new connections with the newest certificate. Calls in progress can finish.
+    /// </summary>
     public void Renew()
     {
         var old = Interlocked.Exchange(ref _current, new Generation());
@@ -33,14 +38,16 @@ internal sealed class PeerChannels : IDisposable
         _ = Task.Delay(Overlap).ContinueWith(_ => old.Close(), TaskScheduler.Default);
     }
 
-    /// <summary>That channel leads to the wrong node, or to none. The next call opens another, and so resolves the name again.</summary>
+    /// <summary>
+    /// Discards a channel that leads to the wrong node, or to none. The next call opens a new channel, which resolves the host name again.
+    /// </summary>
     public void Drop(string address, GrpcChannel channel)
     {
         if (_current.Channels.TryRemove(KeyValuePair.Create(address, channel)))
             _ = Task.Delay(Overlap).ContinueWith(_ => channel.Dispose(), TaskScheduler.Default);
     }
 
-    /// <summary>Closes the channels to all other addresses. Calls under way may finish, and a later call opens a new channel.</summary>
+    /// <summary>Closes the channels to all other addresses. Calls in progress can finish, and a later call opens a new channel.</summary>
     public void Keep(IReadOnlySet<string> addresses)
     {
         foreach (var (address, channel) in _current.Channels)
@@ -60,7 +67,7 @@ internal sealed class PeerChannels : IDisposable
         DisposeHttpClient = true,
         HttpHandler = new SocketsHttpHandler
         {
-            // http_proxy is for web pages; no such proxy passes HTTP/2 in clear text on.
+            // The http_proxy variable is meant for web requests. Such a proxy doesn't forward plaintext HTTP/2.
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
             InitialHttp2StreamWindowSize = ServerPool.StreamWindowBytes,
@@ -76,7 +83,7 @@ internal sealed class PeerChannels : IDisposable
     {
         public ConcurrentDictionary<string, GrpcChannel> Channels { get; } = new(StringComparer.Ordinal);
 
-        // Never disposed: it has no timer.
+        // This source has no timer, so it doesn't need to be disposed.
         public CancellationTokenSource Replaced { get; } = new();
 
         public void Close()

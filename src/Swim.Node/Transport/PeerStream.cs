@@ -8,12 +8,16 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Transport;
 
 /// <summary>
-/// This node's frames of one lane to one peer: a bounded queue and a long-lived stream that is opened again when it breaks. A full
-/// queue, by frames or by bytes, drops the newest frame, and so does a break with what was under way: repair mends state, resending mends tasks.
+/// Sends this node's frames (encoded messages) to one peer, on one lane: either replicated state or tasks. It has a bounded queue, and a
+/// long-lived gRPC stream that is reopened when it breaks.
 /// </summary>
+/// <remarks>
+/// Delivery is best effort. If the queue is full, by count or by bytes, the newest frame is dropped. Frames in flight are lost when the
+/// stream breaks. Anti-entropy repair recovers lost state, and the core resends lost messages about tasks.
+/// </remarks>
 internal sealed class PeerStream : IAsyncDisposable
 {
-    /// <summary>What a queue holds on a node with memory to spare.</summary>
+    /// <summary>The queue's size limit on a node that has enough memory.</summary>
     public const long UsualQueueBytes = 64 << 20;
 
     private const int QueueMax = 8_192;
@@ -35,23 +39,26 @@ internal sealed class PeerStream : IAsyncDisposable
     private readonly Task _run;
     private long _queuedBytes;
 
-    /// <summary>Opens no stream before the first frame. <paramref name="onClosed"/> is called, on any thread, whenever one ends over which frames were taken.</summary>
+    /// <summary>
+    /// Creates the sender, which opens no stream until the first frame. <paramref name="onClosed"/> is called, on any thread, whenever a
+    /// stream that the peer had acknowledged ends unexpectedly.
+    /// </summary>
     public PeerStream(Func<Peer.PeerClient> client, Metadata identity, Counters counters, Action onClosed)
     {
         (_client, _identity, _counters, _onClosed) = (client, identity, counters, onClosed);
         _run = Task.Run(RunAsync);
     }
 
-    /// <summary>Gives the token that says when the channel of this moment is replaced.</summary>
+    /// <summary>Returns a token that is cancelled when the current channel is replaced.</summary>
     public Func<CancellationToken> Replaced { get; init; } = static () => CancellationToken.None;
 
-    /// <summary>An empty queue also takes one frame that is larger.</summary>
+    /// <summary>The queue's size limit. An empty queue also accepts one frame that is larger.</summary>
     public long QueueBytesMax { get; init; } = UsualQueueBytes;
 
-    /// <summary>Is told of what broke a stream, unless that was the network.</summary>
+    /// <summary>A callback that receives the exception that broke a stream, unless it was a network error.</summary>
     public Action<Exception> OnFault { get; init; } = static _ => { };
 
-    /// <summary>Is told, on any thread, that another node than the peer has answered.</summary>
+    /// <summary>A callback that runs, on any thread, if a different node than the peer responds at the address.</summary>
     public Action OnWrongNode { get; init; } = static () => { };
 
     /// <summary>Queues a frame until its batch is full or flushed. Only one thread may add and flush.</summary>
@@ -77,7 +84,7 @@ internal sealed class PeerStream : IAsyncDisposable
         _stop.Dispose();
     }
 
-    // A call that has ended refuses further writes with InvalidOperationException.
+    // A call that has ended rejects further writes with InvalidOperationException.
     private static bool IsOfNetwork(Exception fault) =>
         fault is RpcException or HttpRequestException or IOException or OperationCanceledException or InvalidOperationException;
 
@@ -100,7 +107,7 @@ internal sealed class PeerStream : IAsyncDisposable
             }
             catch (Exception fault)
             {
-                // The gRPC client passes on what HTTP, TLS and the socket throw, so no list of types is complete.
+                // The gRPC client passes on exceptions from HTTP, TLS and the socket, so no list of types would be complete.
                 if (_stop.IsCancellationRequested) return;
                 _counters.Add("peer_streams_broken");
                 if (!IsOfNetwork(fault)) OnFault(fault);
@@ -121,7 +128,7 @@ internal sealed class PeerStream : IAsyncDisposable
             if (credits.IsCompleted) await credits.ConfigureAwait(false);
         }
 
-        // The next stream begins when the peer has taken all of this one, so that no frame is lost or overtaken.
+        // The next stream starts only after the peer has received everything on this one, so that no frame is lost or reordered.
         await call.RequestStream.CompleteAsync().ConfigureAwait(false);
         await credits.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

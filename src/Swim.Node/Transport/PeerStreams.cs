@@ -12,18 +12,19 @@ using Swim.V1;
 namespace Swim.Node.Transport;
 
 /// <summary>
-/// The streams to all peers, one for each lane. Used by the state loop alone, but for the end. Whose stream closes is told to <paramref name="onClosed"/>, on any thread.
+/// Sends the state core's messages to other nodes, through one <c>PeerStream</c> for each peer and lane. Only the state loop uses this
+/// class, except to dispose of it. <paramref name="onClosed"/> is called, on any thread, with the ID of a peer whose stream has closed.
 /// </summary>
 internal sealed class PeerStreams(
     PeerChannels channels, Func<MembersSnapshot> members, Metadata identity, Counters counters, PeerMetrics metrics, Action<NodeId> onClosed) : IAsyncDisposable
 {
-    /// <summary>Header: who sends.</summary>
+    /// <summary>The header that holds the sender's node ID.</summary>
     public const string NodeHeader = "swim-node-id";
 
-    /// <summary>Header: of which cluster.</summary>
+    /// <summary>The header that holds the sender's cluster ID.</summary>
     public const string ClusterHeader = "swim-cluster-id";
 
-    /// <summary>Header: for whom a stream is meant. Nodes before 0.4 send none.</summary>
+    /// <summary>The header that holds the intended recipient's node ID. Nodes before version 0.4 don't send it.</summary>
     public const string RecipientHeader = "swim-recipient-id";
 
     private readonly Dictionary<(NodeId Peer, string Address, PeerLane Lane), PeerStream> _streams = [];
@@ -36,7 +37,7 @@ internal sealed class PeerStreams(
     /// <inheritdoc cref="PeerStream.OnFault"/>
     public Action<Exception> OnFault { get; init; } = static _ => { };
 
-    /// <summary>What every call between nodes carries.</summary>
+    /// <summary>Creates the headers that every call between nodes carries.</summary>
     public static Metadata IdentityOf(NodeId self, ulong clusterId) => new()
     {
         { NodeHeader, self.ToString() },
@@ -100,7 +101,8 @@ internal sealed class PeerStreams(
             Replaced = () => channels.Replaced,
             QueueBytesMax = QueueBytesMax,
             OnFault = OnFault,
-            // A name server gave an old address, which another node has by now. The name of a dead member may belong to its successor.
+            // DNS returned an outdated address, which now belongs to another node, so resolve the name again. That is skipped for a dead
+            // member, whose name may really belong to its replacement.
             OnWrongNode = () =>
             {
                 if (members().Members.GetValueOrDefault(to) is { IsLive: true }) channels.Drop(address, used!);
@@ -108,7 +110,7 @@ internal sealed class PeerStreams(
         };
     }
 
-    // One push goes to several owners in a row.
+    // Caches the last encoded push of replicated changes, because the same message goes to several owners in a row.
     private byte[] Encode(PeerMessage message, int level)
     {
         if (ReferenceEquals(_lastPush.Message, message) && _lastPush.Level == level) return _lastPush.Frame;

@@ -10,15 +10,21 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Transport;
 
-/// <summary>Calls membership's push-pull at every address that a name stands for now, and pings members.</summary>
+/// <summary>
+/// Makes the membership protocol's gRPC calls: push-pull, in which two nodes exchange their member lists, and the pings that are a fallback
+/// for UDP. A push-pull goes to every address that a host name currently resolves to.
+/// </summary>
 internal sealed class PushPullClient(PeerChannels channels, Metadata identity, Action<string, RpcException> onFailed)
 {
-    /// <summary>Addresses tried for one name.</summary>
+    /// <summary>The maximum number of addresses that are called for one host name.</summary>
     private const int AddressesMax = 16;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
 
-    /// <summary>The answers; none when nobody answered. If any nodes are <paramref name="expected"/>, all others refuse the call.</summary>
+    /// <summary>
+    /// Sends a push-pull, and returns the responses, which are empty if no node responded. If any nodes are <paramref name="expected"/>,
+    /// all other nodes reject the call.
+    /// </summary>
     public async Task<IReadOnlyList<ReadOnlyMemory<byte>>> CallAsync(
         string address, ReadOnlyMemory<byte> body, IEnumerable<NodeId> expected)
     {
@@ -29,7 +35,7 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         return [.. answers.Where(static answer => answer is not null).Select(static answer => answer!.Value)];
     }
 
-    /// <summary>The answer to a ping; null when there was none in time.</summary>
+    /// <summary>Sends a ping, and returns the response, or null if there was none in time.</summary>
     public async Task<ReadOnlyMemory<byte>?> PingAsync(string address, ReadOnlyMemory<byte> body, TimeSpan deadline)
     {
         try
@@ -43,7 +49,10 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         }
     }
 
-    /// <summary>True when the machine at the address says that nothing listens there, as it does once a process has ended. What else goes wrong proves nothing.</summary>
+    /// <summary>
+    /// Returns true if the machine at an address refuses a TCP connection, as it does after a process has exited. Any other failure proves
+    /// nothing.
+    /// </summary>
     public static async Task<bool> IsRefusedAsync(string address, TimeSpan deadline)
     {
         if (!HostPort.TryParse(address, 7400, out var target)) return false;

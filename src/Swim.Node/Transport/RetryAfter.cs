@@ -2,10 +2,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Node.Transport;
 
-/// <summary>The pause that an answer asks for in its Retry-After header.</summary>
+/// <summary>Reads the delay that an HTTP response requests in its Retry-After header.</summary>
 internal static class RetryAfter
 {
-    /// <summary>Null without such a header; at most the longest pause between attempts.</summary>
+    /// <summary>Returns the delay, limited to the longest retry delay of a task. Returns null if there is no such header.</summary>
     public static TimeSpan? Of(HttpResponseMessage response)
     {
         var header = response.Headers.RetryAfter;

@@ -6,14 +6,19 @@ using Swim.Node.Configuration;
 
 namespace Swim.Node.Transport;
 
-/// <summary>Resolves the seeds to all that they stand for now, for the node <paramref name="own"/> that listens at <paramref name="bind"/>.</summary>
+/// <summary>
+/// Resolves the seeds' host names to their current addresses. On a platform such as Kubernetes, those addresses are the list of running
+/// instances, from which the membership protocol learns that a dead member is gone permanently.
+/// </summary>
 internal sealed class SeedNames(IReadOnlyList<HostPort> seeds, IPAddress bind, MemberMeta own)
 {
     private readonly AddressFamily _family = (IPAddress.TryParse(own.Host, out var advertised) ? advertised : bind).AddressFamily;
 
     public bool IsEmpty => seeds.Count == 0;
 
-    /// <summary>Null where a name could not be resolved: a part of the list would make members look dropped.</summary>
+    /// <summary>
+    /// Returns the addresses, or null if any name can't be resolved. A partial list would make running members look as if they were gone.
+    /// </summary>
     public async Task<SeedList?> ListAsync()
     {
         var addresses = new SortedSet<string>(StringComparer.Ordinal);
@@ -35,7 +40,8 @@ internal sealed class SeedNames(IReadOnlyList<HostPort> seeds, IPAddress bind, M
         ? [.. NetworkInterface.GetAllNetworkInterfaces().SelectMany(static port => port.GetIPProperties().UnicastAddresses).Select(static one => one.Address)]
         : [bind];
 
-    // With two families of addresses, a name lists each instance twice, and a member advertises only one.
+    // Prefers this node's address family. With both IPv4 and IPv6, a name lists each instance twice, but a member advertises only one
+    // address.
     private async Task<IPAddress[]> ResolveAsync(string name)
     {
         try

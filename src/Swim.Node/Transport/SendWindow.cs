@@ -1,6 +1,9 @@
 namespace Swim.Node.Transport;
 
-/// <summary>How many frames may be under way on a stream before the receiver has taken earlier ones in.</summary>
+/// <summary>
+/// Provides flow control for a stream to a peer, by limiting how many frames can be sent before the receiver has acknowledged earlier ones.
+/// This class is thread-safe.
+/// </summary>
 internal sealed class SendWindow(long frames)
 {
     private readonly object _gate = new();
@@ -9,7 +12,10 @@ internal sealed class SendWindow(long frames)
     private long _taken;
     private bool _isClosed;
 
-    /// <summary>Waits until <paramref name="count"/> more may be sent, and counts them. Throws <see cref="IOException"/> once closed.</summary>
+    /// <summary>
+    /// Waits until the window has space, and then counts <paramref name="count"/> frames as sent. Throws <see cref="IOException"/> once the
+    /// window is closed.
+    /// </summary>
     public async ValueTask TakeAsync(int count, CancellationToken cancellation)
     {
         while (true)
@@ -31,7 +37,7 @@ internal sealed class SendWindow(long frames)
         }
     }
 
-    /// <summary>The receiver has taken in so many since the stream began.</summary>
+    /// <summary>Records the total number of frames that the receiver has acknowledged since the stream started.</summary>
     public void OnTaken(long taken)
     {
         lock (_gate)
@@ -41,7 +47,7 @@ internal sealed class SendWindow(long frames)
         }
     }
 
-    /// <summary>Nothing will be taken any more.</summary>
+    /// <summary>Closes the window when the stream has ended, which fails any waiting sender.</summary>
     public void Close()
     {
         lock (_gate)

@@ -6,15 +6,18 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Transport;
 
-/// <summary>The membership protocol's socket. Sends never wait; a name is resolved in the background, and packets to it are dropped until then.</summary>
+/// <summary>
+/// The UDP socket of the membership protocol, with a dedicated thread that receives packets. Sending never waits for DNS. A host name is
+/// resolved in the background, and packets to it are dropped until its address is known.
+/// </summary>
 internal sealed class UdpPort : IDisposable
 {
-    /// <summary>No packet of ours is longer; a longer one is cut, and then refused by the core.</summary>
+    /// <summary>No valid packet is longer. A longer one is truncated, and then rejected by the core.</summary>
     private const int PacketBytesMax = 2_048;
 
     private static readonly TimeSpan ResolveAgainAfter = TimeSpan.FromSeconds(30);
 
-    // A name server may give the old address for as long as it caches one.
+    // A name is resolved frequently for this long, because a DNS server may return the old address until its cache expires.
     private static readonly TimeSpan DoubtTime = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ResolveInDoubtAfter = TimeSpan.FromMilliseconds(500);
 
@@ -26,13 +29,13 @@ internal sealed class UdpPort : IDisposable
     private Thread? _thread;
     private volatile bool _isStopping;
 
-    /// <summary>Without a port, the socket stays unbound, and neither sends nor receives.</summary>
+    /// <summary>Creates the socket. Without a port, the socket stays unbound, and neither sends nor receives.</summary>
     public UdpPort(IPAddress bind, int? port, Counters counters, PeerMetrics metrics)
     {
         (_counters, _metrics) = (counters, metrics);
         _socket = new Socket(bind.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         HostPlatform.Current.PrepareDatagrams(_socket);
-        // As the TCP ports do.
+        // Accept IPv4 too, as the TCP ports do.
         if (bind.Equals(IPAddress.IPv6Any)) _socket.DualMode = true;
         if (port is null) return;
         _socket.Bind(new IPEndPoint(bind, port.Value));
@@ -41,10 +44,10 @@ internal sealed class UdpPort : IDisposable
 
     public int Port { get; }
 
-    /// <summary>Resolves a name. Only tests have another source.</summary>
+    /// <summary>Resolves a host name. Only tests replace it.</summary>
     public Func<string, AddressFamily, Task<IPAddress[]>> Lookup { get; init; } = static (host, family) => Dns.GetHostAddressesAsync(host, family);
 
-    /// <summary>Gives every packet to <paramref name="onPacket"/>, on the receiving thread.</summary>
+    /// <summary>Starts receiving. <paramref name="onPacket"/> is called for each packet, on the receiving thread.</summary>
     public void Start(Action<ReadOnlyMemory<byte>> onPacket)
     {
         if (Port == 0) return;
@@ -66,11 +69,14 @@ internal sealed class UdpPort : IDisposable
         }
         catch (ObjectDisposedException) when (_isStopping)
         {
-            // A farewell after the end reaches nobody.
+            // The node is shutting down, so the packet is dropped.
         }
     }
 
-    /// <summary>The name may stand for another address now: it is resolved at once, and often for a while. On the thread that sends.</summary>
+    /// <summary>
+    /// Reports that a host name may have a new address. The name is resolved again now, and frequently for a while. Call this on the
+    /// sending thread.
+    /// </summary>
     public void Doubt(string host, int port)
     {
         if (IPAddress.TryParse(host, out _)) return;
@@ -98,7 +104,7 @@ internal sealed class UdpPort : IDisposable
             }
             catch (SocketException)
             {
-                // An ICMP answer to an earlier send, or the end.
+                // This is an ICMP error for an earlier send, or the socket has been closed.
                 if (!_isStopping) _counters.Add("udp_receive_failures");
             }
             catch (OutOfMemoryException)

@@ -1,6 +1,8 @@
 namespace Swim.Node.Transport;
 
-/// <summary>Passes everything on to another stream, and lets a subclass judge what is read before the reader gets it.</summary>
+/// <summary>
+/// A stream decorator that lets a subclass inspect, filter or reject the bytes that are read before the reader gets them.
+/// </summary>
 internal abstract class WatchedStream(Stream inner) : Stream
 {
     public override bool CanRead => true;
@@ -22,7 +24,7 @@ internal abstract class WatchedStream(Stream inner) : Stream
         while (true)
         {
             var length = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
-            // A read without room only waits for data, so its 0 is no end.
+            // A read with an empty buffer only waits for data, so its result of 0 doesn't mean the end of the stream.
             if (buffer.IsEmpty) return 0;
             if (OnRead(buffer.Span[..length]) is var kept && (kept > 0 || length == 0)) return kept;
         }
@@ -49,7 +51,10 @@ internal abstract class WatchedStream(Stream inner) : Stream
 
     public override void SetLength(long value) => throw new NotSupportedException();
 
-    /// <summary>Sees what was read, which is nothing at the end. Gives how many bytes at its start the reader is to get.</summary>
+    /// <summary>
+    /// Inspects the bytes that were read, which are empty at the end of the stream. Returns how many of them, from the start, the reader
+    /// gets.
+    /// </summary>
     protected abstract int OnRead(Span<byte> bytes);
 
     protected override void Dispose(bool disposing)

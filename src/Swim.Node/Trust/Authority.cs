@@ -11,12 +11,15 @@ using Swim.Node.Sealing;
 namespace Swim.Node.Trust;
 
 /// <summary>
-/// What one key of the cluster stands for: a root that signs certificates, and keys that sign tokens. Whoever has the 32 bytes derives
-/// the same ones, at any time and without asking anybody.
+/// The certificate authority and the token signing keys that are derived from one cluster key. Every node that has the key derives the same
+/// ones on its own, so the cluster needs no central authority.
 /// </summary>
 internal sealed class Authority
 {
-    /// <summary>A certificate holds so long before and after it was made: a clock that is hours off must get in to be told so.</summary>
+    /// <summary>
+    /// A certificate is valid for this long both before and after its creation. A node whose clock is hours off must be able to connect, so
+    /// that it can learn of the problem.
+    /// </summary>
     public static readonly TimeSpan CertificateLife = TimeSpan.FromDays(1);
 
     private static readonly BigInteger CurveOrder =
@@ -35,12 +38,16 @@ internal sealed class Authority
 
     public EncryptionKey Key { get; }
 
+    /// <summary>The SHA-256 hash of the root's public key, which identifies this authority.</summary>
     public string Pin { get; }
 
-    /// <summary>Its bytes differ each time, since ECDSA signs with chance: compare pins.</summary>
+    /// <summary>
+    /// The root certificate. Its bytes differ each time that it is derived, because ECDSA signatures are randomized, so compare pins
+    /// instead.
+    /// </summary>
     public X509Certificate2 Root { get; }
 
-    /// <summary>The roots as a file for other TLS clients.</summary>
+    /// <summary>Returns the root certificates as a PEM file for other TLS clients.</summary>
     public static string PemOf(IEnumerable<Authority> all) =>
         string.Concat(all.Select(static one => one.Root.ExportCertificatePem() + "\n"));
 
@@ -48,7 +55,7 @@ internal sealed class Authority
 
     public bool HasSigned(ClusterToken token) => token.IsSignedWith(KeyFor(token));
 
-    /// <summary>A certificate with a new private key, which is in memory only.</summary>
+    /// <summary>Issues a node certificate with a new private key, which exists only in memory.</summary>
     public X509Certificate2 Issue(NodeId node, IEnumerable<string> hosts, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -59,7 +66,7 @@ internal sealed class Authority
                 NamesOf(node, hosts),
                 X509BasicConstraintsExtension.CreateForEndEntity(critical: true),
                 new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true),
-                // As a server and as a client.
+                // Server authentication and client authentication.
                 new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], critical: false),
                 X509AuthorityKeyIdentifierExtension.CreateFromCertificate(Root, includeKeyIdentifier: true, includeIssuerAndSerial: false),
             },
@@ -97,7 +104,7 @@ internal sealed class Authority
         return request.Create(request.SubjectName, _signer, from, from.AddYears(80), NewSerial());
     }
 
-    // 48 bytes for a number of 32, so that none is likelier than another (FIPS 186-5, A.2.1).
+    // The 32-byte private key is reduced from 48 bytes, so that it has no measurable bias (FIPS 186-5, A.2.1).
     private ECDsa RootKey()
     {
         var number = ((Number(Derive("swim ca 1", 48)) % (CurveOrder - 1)) + 1).ToByteArray(isUnsigned: true, isBigEndian: true);

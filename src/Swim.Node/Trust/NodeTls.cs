@@ -10,24 +10,27 @@ using Swim.Node.Sealing;
 
 namespace Swim.Node.Trust;
 
-/// <summary>What is known of a connection that came by TLS.</summary>
+/// <summary>A connection feature that marks a connection as using TLS, and holds the result of its handshake.</summary>
 internal sealed class TlsLink
 {
-    /// <summary>The caller's certificate as it was judged in the handshake; null if it showed none.</summary>
+    /// <summary>The caller's certificate, as validated during the handshake. It is null if the caller presented none.</summary>
     public NodeProof? Proof { get; set; }
 }
 
-/// <summary>The handshakes of one node, both ways, with the certificates of the moment.</summary>
+/// <summary>
+/// Performs a node's TLS handshakes, as a server and as a client, with its current certificates. It renews the certificates periodically,
+/// and when the cluster keys change.
+/// </summary>
 internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, SecurityLog log)
 {
-    // A handshake that began before a renewal still signs with the old key.
+    // Replaced certificates are kept this long, because a handshake that started before a renewal still signs with the old key.
     private static readonly TimeSpan ReplacedStays = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
     private readonly Queue<(NodeTrust Trust, long Timestamp)> _replaced = [];
     private volatile NodeTrust _trust = new(keys, self, options);
 
-    /// <summary>There are new certificates. Never raised twice at once.</summary>
+    /// <summary>Raised after the certificates have been replaced. It is never raised concurrently.</summary>
     public event Action? Renewed;
 
     public NodeTrust Trust => _trust;
@@ -52,7 +55,7 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         }
     }
 
-    /// <summary>The node stops: none of its keys is to stay in the system's store.</summary>
+    /// <summary>Removes the node's private keys from the operating system's key store. Call this when the node stops.</summary>
     public void Discard()
     {
         lock (_lock)
@@ -62,7 +65,7 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         }
     }
 
-    /// <summary>Connects to another node; in the clear only while TLS is just offered and the other has none.</summary>
+    /// <summary>Connects to another node. It falls back to plaintext only if TLS is merely offered, and the handshake fails.</summary>
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint target, CancellationToken cancel)
     {
         var trust = _trust;
@@ -80,7 +83,9 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         }
     }
 
-    /// <summary>How to answer a handshake. A certificate is asked for, not demanded: clients have none.</summary>
+    /// <summary>
+    /// Returns the options for an incoming handshake. A client certificate is requested but not required, because only nodes have one.
+    /// </summary>
     public SslServerAuthenticationOptions Answer(TlsHandshakeCallbackContext hello, bool asksForCertificate)
     {
         var (trust, link) = (_trust, new TlsLink());

@@ -9,7 +9,10 @@ using Swim.Node.Sealing;
 
 namespace Swim.Node.Trust;
 
-/// <summary>What a node proves itself with, and whom it believes. Never changed: a renewal or a change of keys makes another.</summary>
+/// <summary>
+/// An immutable set of a node's certificates and of the authorities that it trusts, with one of each per cluster key. A renewal or a change
+/// of keys creates a new instance.
+/// </summary>
 internal sealed class NodeTrust
 {
     private readonly Dictionary<string, SslStreamCertificateContext> _certificates;
@@ -28,32 +31,38 @@ internal sealed class NodeTrust
 
     public DateTimeOffset Made { get; }
 
-    /// <summary>One for each key; all are believed.</summary>
+    /// <summary>The authority of each cluster key. All of them are trusted.</summary>
     public IReadOnlyList<Authority> Authorities { get; }
 
-    /// <summary>The one that signs.</summary>
+    /// <summary>The authority of the primary key, which signs new tokens.</summary>
     public Authority Primary => Authorities[0];
 
-    /// <summary>Of the primary key.</summary>
+    /// <summary>This node's certificate for the primary key.</summary>
     public SslStreamCertificateContext Certificate => _certificates[TlsDial.ServerNameOf(Primary.Key.Fingerprint)];
 
-    /// <summary>Of the key that a client asks for, so that the tokens of every key work while keys change.</summary>
+    /// <summary>
+    /// Returns the certificate for the key that a client names in the handshake, so that the tokens of every key keep working during a key
+    /// rotation.
+    /// </summary>
     public SslStreamCertificateContext CertificateFor(string? serverName) => _certificates.GetValueOrDefault(serverName ?? "", Certificate);
 
     public bool Trusts(string pin) => Find(pin) is not null;
 
     public Authority? Find(string pin) => Authorities.FirstOrDefault(one => one.Pin == pin);
 
-    /// <summary>Also when the clock was set back.</summary>
+    /// <summary>Returns true if the certificates should be renewed, which includes when the clock has been set back.</summary>
     public bool IsDue(DateTimeOffset now) => (now - Made).Duration() >= Authority.CertificateLife / 3;
 
-    /// <summary>Takes its keys out of the system's store, where they had to be put. No handshake can use them after that.</summary>
+    /// <summary>
+    /// Removes the private keys from the operating system's key store, on systems that need them there. No handshake can use them
+    /// afterward.
+    /// </summary>
     public void Discard()
     {
         foreach (var context in _certificates.Values) HostPlatform.Current.Discard(context.TargetCertificate);
     }
 
-    // For clients that check names; ours do not.
+    // Returns the names and addresses to put in the certificate, for clients that check host names. Swim's own clients don't.
     private static IEnumerable<string> HostsOf(NodeOptions options) => NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(static port => port.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address.ToString())
         .Concat([Advertised.HostOf(options), Dns.GetHostName(), "localhost", "127.0.0.1", "::1", .. options.HttpHosts])

@@ -6,13 +6,16 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Workers;
 
-/// <summary>A program that runs beside the node. All that it starts ends with it, and it ends with the node's process.</summary>
+/// <summary>
+/// A long-running child process of the node, such as a pool's worker or an MCP server. Its output is reported line by line. Its descendants
+/// are killed when it exits, and it doesn't outlive the node's process.
+/// </summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
     private const int LineLengthMax = 2_048;
     private const int TailLengthMax = 1_024;
 
-    // Something that could not be killed may keep the pipes open.
+    // The wait for the rest of the output is limited, because a descendant that couldn't be killed may keep the pipes open.
     private static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(1);
 
     private readonly IRunningProgram _program;
@@ -22,11 +25,11 @@ internal sealed class ChildProcess : IAsyncDisposable
     private readonly Lock _lock = new();
     private string _tail = "";
 
-    /// <summary>Starts it. Throws <see cref="IOException"/> with the reason where that is not possible.</summary>
-    /// <param name="program">What to start.</param>
-    /// <param name="inherits">Which of the node's variables it gets.</param>
-    /// <param name="onLine">Gets what it prints.</param>
-    /// <param name="keepsOutput">True where the caller reads <see cref="Output"/> itself.</param>
+    /// <summary>Starts the program. Throws an <see cref="IOException"/> with the reason if it can't be started.</summary>
+    /// <param name="program">The program to start.</param>
+    /// <param name="inherits">Returns true for each of the node's environment variables that the program inherits.</param>
+    /// <param name="onLine">Receives each line that the program prints.</param>
+    /// <param name="keepsOutput">True if the caller reads <see cref="Output"/> itself.</param>
     public ChildProcess(ProgramSettings program, Func<string, bool> inherits, Action<string> onLine, bool keepsOutput)
     {
         _program = Start(StartOf(program, inherits));
@@ -41,7 +44,7 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public Stream Output => _process.StandardOutput.BaseStream;
 
-    /// <summary>Its exit code and the last that it printed, once it has ended.</summary>
+    /// <summary>A task that completes when the program has exited, with a description of its exit code and its last output.</summary>
     public Task<string> Ended { get; }
 
     public void Terminate()
@@ -53,12 +56,12 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public async Task<bool> EndsWithinAsync(TimeSpan time) => await Task.WhenAny(Ended, Task.Delay(time)).ConfigureAwait(false) == Ended;
 
-    /// <summary>Kills it if it still runs.</summary>
+    /// <summary>Kills the program if it is still running.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!Ended.IsCompleted) Kill();
         if (!await EndsWithinAsync(2 * OutputPatience).ConfigureAwait(false)) return;
-        // The process does not close streams that it has handed out.
+        // Process doesn't close the streams that its caller has accessed.
         foreach (var owned in new IDisposable[] { Input, Output, _process.StandardError, _process }) owned.Dispose();
     }
 
@@ -96,7 +99,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         lock (_lock) return $"exit code {_process.ExitCode}{(_tail.Length > 0 ? ", last output: " : "")}{_tail.Trim()}";
     }
 
-    // ReadLine would hold a line of any length.
+    // ReadLine isn't used, because it would buffer a line of any length.
     private async Task ReadAsync(StreamReader output)
     {
         await Task.Yield();

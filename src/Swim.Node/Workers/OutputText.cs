@@ -5,10 +5,12 @@ using Swim.Core.Contract;
 
 namespace Swim.Node.Workers;
 
-/// <summary>What a program wrote, as text for people: UTF-8, and each byte that is none as <c>\xE9</c>.</summary>
+/// <summary>
+/// Converts a program's output to readable text. It decodes UTF-8, and shows each invalid byte as an escape such as <c>\xE9</c>.
+/// </summary>
 internal static class OutputText
 {
-    /// <summary>The text of <paramref name="bytes"/>, the end of an output or all of it.</summary>
+    /// <summary>Decodes <paramref name="bytes"/>, which can be a whole output or only its tail.</summary>
     public static string Of(ReadOnlySpan<byte> bytes)
     {
         var text = new StringBuilder(bytes.Length);
@@ -22,10 +24,10 @@ internal static class OutputText
         return text.ToString();
     }
 
-    /// <summary>Without the end of its last line.</summary>
+    /// <summary>Removes the final line break.</summary>
     public static string WithoutLineEnd(string text) => text.EndsWith('\n') ? text[..^1].TrimEnd('\r') : text;
 
-    // An end may begin in the middle of a character, whose rest is left out.
+    // The tail of a longer output may start in the middle of a character, whose remaining bytes are skipped.
     private static int RestOfCharacter(ReadOnlySpan<byte> bytes)
     {
         const int RestMax = 3;

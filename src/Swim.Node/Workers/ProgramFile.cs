@@ -4,7 +4,9 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Workers;
 
-/// <summary>What is to be said of a file that was to run as a program and did not.</summary>
+/// <summary>
+/// Explains why a program couldn't be found or started, with advice such as fixing its permissions, its interpreter or its line endings.
+/// </summary>
 internal static class ProgramFile
 {
     private const int NoFile = 2, TooMuch = 7, NoFormat = 8, NoPermission = 13;
@@ -12,10 +14,10 @@ internal static class ProgramFile
     private const int FirstLineBytesMax = 256;
     private const string ByteOrderMark = "\uFEFF";
 
-    /// <summary>True where arguments and environment were too long.</summary>
+    /// <summary>Returns true if the start failed because the arguments and the environment were too long.</summary>
     public static bool IsTooMuch(Win32Exception fault) => fault.NativeErrorCode == (OperatingSystem.IsWindows() ? TooLongForWindows : TooMuch);
 
-    /// <summary>Why no program was found for <paramref name="name"/>, the first of 'argv'.</summary>
+    /// <summary>Explains why no program was found for <paramref name="name"/>, the first element of <c>argv</c>.</summary>
     public static string WhyNotFound(string name, string directory, string path)
     {
         if (ProgramSearch.FindBatchFile(name, directory, path) is { } batch)
@@ -31,11 +33,11 @@ internal static class ProgramFile
             : $"there is no program '{name}' on this node: install it, or correct 'argv'.";
     }
 
-    /// <summary>Why the system would not start <paramref name="file"/>.</summary>
+    /// <summary>Explains why the operating system couldn't start <paramref name="file"/>.</summary>
     public static string WhyNotStarted(string file, Win32Exception fault) => fault.NativeErrorCode switch
     {
         _ when IsTooMuch(fault) => "'argv' and 'env' are together larger than the system allows. Pass large data in 'stdin', or write it to a file.",
-        // Its error numbers are others, and it knows no '#!' lines.
+        // Windows has different error codes, and doesn't support '#!' lines.
         var code when OperatingSystem.IsWindows() => InSystemWords(file, code),
         _ when EndOfLineFault(file) is { } text => text,
         NoFormat when FirstLine(file).StartsWith(ByteOrderMark, StringComparison.Ordinal) => $"'{file}' starts with a byte order mark, which hides its '#!' line. Save it as UTF-8 without one.",
@@ -46,7 +48,7 @@ internal static class ProgramFile
         var code => InSystemWords(file, code),
     };
 
-    /// <summary>What is wrong with a script that was saved with the line ends of Windows; null where it was not, or is no script.</summary>
+    /// <summary>Returns an explanation if a file is a script with Windows line endings. Otherwise, returns null.</summary>
     public static string? EndOfLineFault(string file) => FirstLine(file) is var line && line.TrimStart(ByteOrderMark[0]).StartsWith("#!", StringComparison.Ordinal) && line.EndsWith('\r')
         ? $"the first line of '{file}' has a Windows line ending, so its interpreter is not found. Save the file with LF line endings (sed -i 's/\\r$//' {file})."
         : null;
@@ -60,7 +62,7 @@ internal static class ProgramFile
     {
         try
         {
-            // A pipe or a device has no length, and would be waited for.
+            // Skip pipes and devices, which have no length, because reading them could block.
             if (new FileInfo(file) is not { Exists: true, Length: > 0 }) return "";
             using var stream = File.OpenRead(file);
             var bytes = new byte[FirstLineBytesMax];

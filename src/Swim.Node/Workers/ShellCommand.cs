@@ -8,19 +8,26 @@ using Swim.Node.Platform;
 namespace Swim.Node.Workers;
 
 /// <summary>
-/// What <c>shell:exec</c> was asked to run: a program and its arguments, never a line for a shell. The program sees only the
-/// environment that the arguments give and <c>PATH</c>; on Windows also <see cref="ProgramSearch.SystemVariables"/>.
+/// The validated arguments of a <c>shell:exec</c> task: a program and its arguments, which are never interpreted by a shell. The program
+/// gets only the environment variables from the task's arguments and <c>PATH</c>, plus <see cref="ProgramSearch.SystemVariables"/> on
+/// Windows.
 /// </summary>
 internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
 {
-    /// <summary>Bytes of one argument or variable, by Linux's MAX_ARG_STRLEN.</summary>
+    /// <summary>The maximum size of one argument or variable, from Linux's MAX_ARG_STRLEN.</summary>
     public const int TextBytesMax = (128 * 1024) - 1;
 
-    /// <summary>What is wrong with how the script was saved that it runs, itself or by the interpreter that it names; null where nothing is.</summary>
+    /// <summary>
+    /// An explanation if the script that runs, either directly or as the interpreter's first argument, has Windows line endings. Otherwise,
+    /// it is null.
+    /// </summary>
     public string? ScriptFault => ProgramFile.EndOfLineFault(Start.FileName)
         ?? (Start.ArgumentList is [var script, ..] && !script.Contains('\0', StringComparison.Ordinal) ? ProgramFile.EndOfLineFault(Path.GetFullPath(script, Start.WorkingDirectory)) : null);
 
-    /// <summary>The arguments do not fit, or the program is not there; the attempt fails for good.</summary>
+    /// <summary>
+    /// Validates a task's arguments. If they are invalid or the program doesn't exist, returns null and provides a failure that isn't
+    /// retried.
+    /// </summary>
     public static ShellCommand? Read(JsonObject arguments, out ToolOutcome refusal)
     {
         refusal = ToolOutcome.Failed(ToolFailureCode.InvalidArgument, "");
@@ -44,7 +51,7 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         return new ShellCommand(StartOf(program, argv, environment, directory), Text(arguments["stdin"]));
     }
 
-    // The system counts the zero byte at the end, and of a variable its name and the equals sign.
+    // The operating system's limit includes the terminating null byte, and for a variable also its name and the equals sign.
     private static string? TooLong(List<string> argv, Dictionary<string, string> environment)
     {
         var argument = argv.FindIndex(static text => Encoding.UTF8.GetByteCount(text) > TextBytesMax);

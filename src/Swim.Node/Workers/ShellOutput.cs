@@ -8,7 +8,10 @@ using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;
 
-/// <summary>Collects what a program writes, up to a bound over both streams together.</summary>
+/// <summary>
+/// Collects the standard output and standard error of a <c>shell:exec</c> program, up to a limit for both together. It masks secrets, and
+/// reports lines for the task's log as they arrive.
+/// </summary>
 internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask, Action<string, string>? onLines) : IDisposable
 {
     private const int GraceSlices = 10;
@@ -18,20 +21,23 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
     private readonly CancellationTokenSource _enough = new();
     private int _bytes;
 
-    /// <summary>True when the program wrote more than is taken.</summary>
+    /// <summary>True if the program has exceeded the output limit.</summary>
     public bool IsTooLarge => Volatile.Read(ref _bytes) > bytesMax;
 
-    /// <summary>True where stdout is to be read as JSON too.</summary>
+    /// <summary>True if standard output must also be parsed as JSON.</summary>
     public bool IsJson { get; init; }
 
-    /// <summary>True where a secret was masked in what the program wrote.</summary>
+    /// <summary>True if a secret was masked in the program's output.</summary>
     public bool HadSecret { get; private set; }
 
-    /// <summary>The end of both streams. To be asked for once <see cref="EndedAsync"/> has returned.</summary>
+    /// <summary>The last bytes of both streams. Read this only after <see cref="EndedAsync"/> has returned.</summary>
     public OutputTail Tail => new(EndOf(_output), EndOf(_error));
 
-    /// <summary>Puts both streams into a result: <c>stdout</c> and <c>stderr</c>, and of one that is not UTF-8 <c>stdout_base64</c> or <c>stderr_base64</c> in its place.</summary>
-    /// <returns>Why stdout is not the JSON that it should be; else null.</returns>
+    /// <summary>
+    /// Adds both streams to a task's result, as <c>stdout</c> and <c>stderr</c>. A stream that isn't valid UTF-8 is added as
+    /// <c>stdout_base64</c> or <c>stderr_base64</c> instead.
+    /// </summary>
+    /// <returns>An error message if standard output should be JSON but isn't; otherwise, null.</returns>
     public string? WriteTo(JsonObject result)
     {
         Write(result, "stdout", _output);
@@ -43,7 +49,10 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         return reading.Error?.ToString();
     }
 
-    /// <summary>Returns when the program has ended and both streams too, at most <paramref name="grace"/> later; or when it wrote too much.</summary>
+    /// <summary>
+    /// Reads until the program has exited and both streams have ended, waiting at most <paramref name="grace"/> after the exit. It returns
+    /// early if the output exceeds the limit.
+    /// </summary>
     public async Task EndedAsync(TimeSpan grace, CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _enough.Token);
@@ -61,7 +70,7 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         }
         catch (OperationCanceledException)
         {
-            // The readers must be done with the buffers before anyone looks at them.
+            // The readers must stop writing to the buffers before the caller reads them.
             await stop.CancelAsync().ConfigureAwait(false);
             await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellation.ThrowIfCancellationRequested();
@@ -76,7 +85,8 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         return stream.GetBuffer().AsMemory((int)stream.Length - length, length);
     }
 
-    // A text that others compute with is never changed: who refers to one that is none is told so.
+    // Invalid UTF-8 is never repaired, because other tasks compute with this value. It gets a different name instead, so a task that refers
+    // to the text gets an error.
     private static void Write(JsonObject result, string name, MemoryStream stream)
     {
         var bytes = stream.GetBuffer().AsSpan(0, (int)stream.Length);
@@ -90,7 +100,7 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         var buffer = new byte[4_096];
         for (int read; (read = await stream.ReadAsync(buffer, cancellation).ConfigureAwait(false)) > 0;)
         {
-            // The last bytes are shown of one that wrote too much too.
+            // Store the bytes before checking the limit, so that the tail is available even if the program wrote too much.
             into.Write(buffer, 0, read);
             var recent = into.GetBuffer().AsSpan(Math.Max(0, (int)into.Length - read - mask.Reach)..(int)into.Length);
             if (mask.Hide(recent)) HadSecret = true;

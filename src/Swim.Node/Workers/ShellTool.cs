@@ -10,42 +10,48 @@ using Swim.Node.Secrets;
 namespace Swim.Node.Workers;
 
 /// <summary>
-/// Runs <c>shell:exec {argv, stdin?, env?, cwd?}</c> and answers <c>{exit_code, stdout, stderr}</c>. An exit code other than 0 is a
-/// failure with the end of what was written. Stopping it, by a cancel, a timeout or too much output, kills the program and all that
-/// descends from it (<see cref="IRunningProgram"/>). They end with this process too, except on macOS. What a program
-/// that ends by itself leaves behind runs on until then, as it does after a command in a shell.
+/// Runs the built-in tool <c>shell:exec {argv, stdin?, env?, cwd?}</c>, whose result is <c>{exit_code, stdout, stderr}</c>. A nonzero exit
+/// code fails the attempt, with the tail of the output as the message.
 /// </summary>
+/// <remarks>
+/// A cancellation, a timeout or too much output kills the program and all its descendants (<see cref="IRunningProgram"/>). They are also
+/// killed when this process exits, except on macOS. If the program exits by itself, its background processes keep running until then, as
+/// they do after a command in a shell.
+/// </remarks>
 internal static class ShellTool
 {
-    /// <summary>Bytes of stdout and stderr together; more ends the program. Leaves room in a result for JSON's escapes.</summary>
+    /// <summary>
+    /// The limit for stdout and stderr together, above which the program is killed. It leaves enough space in a result for JSON escapes.
+    /// </summary>
     public const int OutputBytesMax = 1024 * 1024;
 
-    /// <summary>The program is not on this node.</summary>
+    /// <summary>The error code for a program that doesn't exist on this node.</summary>
     public const string NotFound = "SHELL_NOT_FOUND";
 
-    /// <summary>The system would not start the program.</summary>
+    /// <summary>The error code for a program that the operating system couldn't start.</summary>
     public const string NotStarted = "SHELL_NOT_STARTED";
 
-    /// <summary>The program ended with an exit code other than 0.</summary>
+    /// <summary>The error code for a nonzero exit code.</summary>
     public const string Exit = "SHELL_EXIT";
 
-    /// <summary>The program wrote more than <see cref="OutputBytesMax"/>.</summary>
+    /// <summary>The error code for a program that wrote more than <see cref="OutputBytesMax"/>.</summary>
     public const string OutputTooLarge = "SHELL_OUTPUT_TOO_LARGE";
 
-    /// <summary>With <c>output: json</c>, the program printed no JSON.</summary>
+    /// <summary>The error code for a program that didn't print JSON although the task has <c>output: json</c>.</summary>
     public const string NotJson = "SHELL_OUTPUT_NOT_JSON";
 
     private const int TailChars = 1_024;
 
-    // For a child left behind in the background that keeps the pipes open after the program itself is gone.
+    // The time to wait for more output after the program has exited, because a background child may keep the pipes open.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
-    // A signal to the terminal or the service of this node reaches its programs as soon as the node itself.
+    // The exit codes after SIGHUP, SIGINT and SIGTERM. A signal to this node's terminal or service reaches its programs at the same time as
+    // the node. So the attempt waits briefly for the node to stop it, instead of failing.
     private static readonly int[] ExitsByRequest = [128 + 1, 128 + 2, 128 + 15];
     private static readonly TimeSpan StopFollowsWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs the program to its end; <paramref name="onWritten"/> is told the end of what it wrote, also where it is stopped.</summary>
-    /// <exception cref="OperationCanceledException">Cancelled; the program is killed.</exception>
+    /// <summary>Runs the program until it exits. The callback receives the tail of its output, even if the program is killed.</summary>
+    /// <exception cref="OperationCanceledException">The attempt was cancelled, and the program has been killed.</exception>
     public static async Task<ToolOutcome> RunAsync(
         JsonObject arguments, SecretMask mask, Action<OutputTail> onWritten, Action<string, string>? onLines,
         CancellationToken cancellation)
@@ -100,7 +106,7 @@ internal static class ShellTool
 
     private static ToolOutcome Failed(int exitCode, ShellCommand command, OutputTail written)
     {
-        // Test runners and compilers say on standard output what is wrong.
+        // Fall back to standard output, where test runners and compilers report their errors.
         var said = OutputText.Of(written.StandardError.Span).TrimEnd() is { Length: > 0 } error ? error : OutputText.Of(written.StandardOutput.Span).TrimEnd();
         if (said.Length > TailChars) said = "..." + said[^TailChars..];
         var hint = command.ScriptFault is { } fault ? $" ({fault})" : "";
@@ -115,7 +121,7 @@ internal static class ShellTool
         }
         catch (IOException)
         {
-            // The program ended, or closed its input, without reading all of it: its right.
+            // The program exited or closed its input without reading all of it, which isn't an error.
         }
     }
 }

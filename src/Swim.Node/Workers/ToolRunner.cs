@@ -13,7 +13,8 @@ using Swim.Node.Workers.Http;
 namespace Swim.Node.Workers;
 
 /// <summary>
-/// Runs attempts: each ends exactly once, with a result, a failure, or stopped. The scheduling core bounds how many run at once.
+/// Runs the attempts of built-in tools, such as <c>shell:exec</c> and <c>http:get</c>, on the thread pool. Each attempt is reported exactly
+/// once, as succeeded, failed or stopped. The scheduler in the core limits how many run at once.
 /// </summary>
 internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<AttemptId, AttemptOutcome> onEnded, WorkLog? log = null, TaskMetrics? metrics = null) : IDisposable
 {
@@ -21,18 +22,20 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
     private readonly ConcurrentDictionary<AttemptId, Run> _running = new();
     private readonly HttpTool _http = new(httpAccess);
 
-    // Addresses are judged when a connection is opened, so each rule needs a sender of its own.
+    // Addresses are checked when a connection is opened, so each access rule needs its own HTTP client.
     private readonly HttpTool _publicHttp = new(new HttpAccess([]) { Advice = "submit with a token that has the grant http:private" });
 
-    /// <summary>True: only tasks with the grant reach the inner addresses that this node allows.</summary>
+    /// <summary>
+    /// If true, only tasks whose submitter had the <c>http:private</c> grant can reach the private addresses that this node allows.
+    /// </summary>
     public bool ChecksGrants { get; init; }
 
-    /// <summary>Told what a program writes while it runs: attempt, stream, whole lines.</summary>
+    /// <summary>A callback that receives a running program's output: the attempt, the stream's name, and complete lines.</summary>
     public Action<AttemptId, string, string>? OnOutput { get; init; }
 
     public SecretStore Secrets { get; init; } = new(null);
 
-    /// <summary>Starts an attempt and returns at once.</summary>
+    /// <summary>Starts an attempt, and returns immediately.</summary>
     public void Start(StartTask task)
     {
         var run = new Run();
@@ -42,14 +45,14 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         run.Ended = Task.Run(() => RunAsync(task, run.Stop.Token));
     }
 
-    /// <summary>Stops an attempt if it still runs.</summary>
+    /// <summary>Stops an attempt if it is still running.</summary>
     public void Stop(AttemptId attempt)
     {
-        // Off this thread: killing a program's process tree takes its time.
+        // Cancel asynchronously, because killing a program's process tree is too slow for the state loop's thread.
         if (_running.TryGetValue(attempt, out var run)) _ = run.Stop.CancelAsync();
     }
 
-    /// <summary>Stops all attempts and waits a moment for their programs to be gone.</summary>
+    /// <summary>Stops all attempts, and waits briefly for their programs to exit.</summary>
     public void Dispose()
     {
         var runs = _running.Values;
@@ -72,7 +75,7 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
             kind, outcome.IsSuccess || written.IsEmpty ? outcome.OutputJson : written.Encode(), outcome.Failure ?? TaskFailure.None, started.WallMs, WallMsAfter(started)));
     }
 
-    // What a program needs to have its effect once only: the key is the same for every attempt of the task.
+    // Adds the environment variables that let a program be idempotent. The key is the same for every attempt of the task.
     private static JsonObject WithAttempt(JsonObject arguments, StartTask task)
     {
         var attempt = task.Attempt;
@@ -88,10 +91,11 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
 
     private HttpTool HttpFor(StartTask task) => ChecksGrants && !task.HasPrivateHttp ? _publicHttp : _http;
 
-    // A wall clock that is set meanwhile does not change how long an attempt took.
+    // The end time is computed from the monotonic clock, so that a change of the wall clock doesn't change the attempt's duration.
     private static long WallMsAfter(Now started) => started.WallMs + (long)Math.Round(HostClock.Now.Since(started.Ticks).TotalMilliseconds);
 
-    // The timer behind Task.Delay counts in the kernel's ticks and may fire some ms early; nobody who asked for 100 ms wants 96.
+    // Waits for at least the whole delay. The timer behind Task.Delay has the resolution of the kernel's tick, and may fire a few
+    // milliseconds early.
     private static async Task WaitAsync(TimeSpan delay, CancellationToken cancellation)
     {
         var due = HostClock.Now.After(delay);
@@ -150,7 +154,8 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
 
     private sealed class Run
     {
-        // Never disposed: a stop may come while the attempt ends, and without a timer there is nothing to free.
+        // This source is never disposed, because a stop request can race with the end of the attempt. It has no timer, so there is nothing
+        // to free.
         public CancellationTokenSource Stop { get; } = new();
 
         public Task Ended { get; set; } = Task.CompletedTask;

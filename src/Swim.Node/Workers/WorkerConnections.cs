@@ -7,14 +7,17 @@ using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;
 
-/// <summary>Carries what workers and the state loop say to each other. No worker can fill the loop's queue, or make it wait.</summary>
-/// <param name="post">Gives the loop an input of a connection, and what to call once it has taken it in.</param>
+/// <summary>
+/// Passes messages between the connected workers and the state loop. Both directions are bounded, so that no worker can fill the loop's
+/// queue or block the loop.
+/// </summary>
+/// <param name="post">Posts a connection's input to the state loop, with a callback that runs once the loop has processed it.</param>
 internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
 {
-    // Of one worker in the loop's queue; it is not read on until they are taken in.
+    // The maximum number of one worker's inputs in the loop's queue. Its stream isn't read further until the loop has processed some.
     private const int InputsMax = 64;
 
-    // Beyond what its attempts need.
+    // The capacity of a worker's output queue beyond what its attempts need.
     private const int OutputsSpare = 4_096;
 
     private static readonly Refused NotReading =
@@ -26,7 +29,7 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
 
     public SecretStore Secrets { get; init; } = new(null);
 
-    /// <summary>From the loop.</summary>
+    /// <summary>Queues an output for its worker, or disconnects the worker if its queue is full. The state loop calls this.</summary>
     public void Send(WorkerOutput output)
     {
         if (!_open.TryGetValue(output.Connection, out var connection)) return;
@@ -34,17 +37,20 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         else if (!connection.Outputs.Writer.TryWrite(output)) connection.Dismissed.TrySetResult(NotReading);
     }
 
-    /// <summary>Workers whose IDs begin so are processes of an elastic pool.</summary>
+    /// <summary>Marks the workers whose IDs start with this prefix as processes of an elastic pool.</summary>
     public void Supervise(string prefix) => _supervised.Enqueue(prefix);
 
-    /// <summary>To the loop, under a number that no connection has.</summary>
+    /// <summary>Posts a pool supervisor's input to the loop, with the connection number 0, which no worker has.</summary>
     public void Tell(SupervisorInput input) => post(0, input, static () => { });
 
-    /// <summary>Serves a worker until it goes, or gives why it is sent away. Throws what reading or writing throws.</summary>
-    /// <param name="hello">Its first message, checked.</param>
-    /// <param name="inputs">Its further messages.</param>
-    /// <param name="write">Sends it one.</param>
-    /// <param name="over">Ends both directions; cancelled when this returns.</param>
+    /// <summary>
+    /// Serves a worker until it disconnects or is dismissed. Returns the reason for a dismissal, or null. An exception from reading or
+    /// writing is rethrown.
+    /// </summary>
+    /// <param name="hello">The worker's first message, which has been validated.</param>
+    /// <param name="inputs">The worker's later messages.</param>
+    /// <param name="write">Sends one message to the worker.</param>
+    /// <param name="over">Stops both directions. This method cancels it before it returns.</param>
     public async Task<Refused?> ServeAsync(
         WorkerHello hello, IAsyncEnumerable<WorkerInput> inputs, Func<WorkerOutput, Task> write, CancellationTokenSource over)
     {
@@ -74,7 +80,7 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
 
     private async Task ReadAsync(long number, IAsyncEnumerable<WorkerInput> inputs, WorkerSecrets secrets, CancellationToken over)
     {
-        // Never disposed: the loop may release it later, and it has no handle.
+        // The semaphore is never disposed, because the loop may release it later. It has no wait handle to free.
         var places = new SemaphoreSlim(InputsMax);
         Action done = () => places.Release();
         await foreach (var input in inputs.ConfigureAwait(false))

@@ -8,20 +8,24 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api.Local;
 
 /// <summary>
-/// A local call that needs no gate and no copy of its request. Its one token stands for the caller's, the client's, the node's and both
-/// deadlines. The caller sees the same errors as from a <see cref="LocalCall"/>.
+/// A fast path for a call from an application to the node in its own process. It skips the access checks, which a node without TLS doesn't
+/// have, and doesn't copy the request. The caller sees the same errors as from a <see cref="LocalCall"/>.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
 internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options)
 {
     private static readonly Action<object?> CancelCall = static call => ((DirectCall)call!)._ending.Cancel();
 
+    // Cancelled by the caller's token, the client's disposal, the node's shutdown, or the earlier of the caller's and the node's deadlines.
     private readonly CancellationTokenSource _ending = new();
 
     /// <summary>Gets the size of the request. A large one is validated on the thread pool, so that it can't block a UI thread.</summary>
     public long Size { get; init; }
 
-    /// <summary>Tells whether a request is small without its job, and would arrive unchanged. Half of a surrogate pair would not.</summary>
+    /// <summary>
+    /// Returns true if a request is small, not counting an attached job, and serialization wouldn't change it. Serialization replaces half
+    /// of a surrogate pair with U+FFFD.
+    /// </summary>
     public static bool CanCarry(IMessage request)
     {
         var size = request.CalculateSize();
@@ -31,7 +35,7 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
         return bytes.IndexOf("\uFFFD"u8) < 0;
     }
 
-    /// <summary>Calls a method that leaves its request as it is, and that ends when its token is cancelled.</summary>
+    /// <summary>Calls a service method. The method must not modify its request, and must return when its token is cancelled.</summary>
     public AsyncUnaryCall<TResponse> Start<TRequest, TResponse>(UnaryServerMethod<TRequest, TResponse> serve, TRequest request, int waitMs)
         where TRequest : class
         where TResponse : class => new(
@@ -57,7 +61,7 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
             var trace = (options.Headers?.GetValue(TraceHeaders.ParentName) ?? "", options.Headers?.GetValue(TraceHeaders.StateName) ?? "");
             var context = new DirectContext(trace, _ending.Token) { NamesSettings = invoker.IsInApplication };
             var answer = await serve(request, context).ConfigureAwait(false);
-            // A submission that waits for the end answers even if that wait was cut short.
+            // A submission that waits for the workflow to finish returns a response even if that wait was interrupted.
             return Interruption(endsAtDeadline) is { } interruption ? throw interruption : answer;
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
@@ -73,7 +77,7 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
         }
     }
 
-    // This returns true if the caller's deadline comes before that of the node.
+    // Starts the deadline timer. Returns true if the caller's deadline comes before the node's timeout.
     private bool StartTimer(int waitMs)
     {
         if (!invoker.Node.HasDeadlines) return false;
@@ -83,6 +87,7 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
         return left <= most;
     }
 
+    // Returns the error that a gRPC client would report if the caller cancelled the call or its deadline passed. Otherwise, returns null.
     private RpcException? Interruption(bool endsAtDeadline)
     {
         if (!_ending.IsCancellationRequested) return null;

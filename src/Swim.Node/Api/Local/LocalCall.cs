@@ -13,10 +13,14 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Api.Local;
 
-/// <summary>One call without a socket. It has the limits, the errors and the audit trail of one that comes over gRPC.</summary>
+/// <summary>
+/// Runs one API call against the node in the same process, without a socket. The call has the same limits, errors and audit trail as a call
+/// that arrives over gRPC. <see cref="LocalInvoker"/> creates an instance for each call.
+/// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
 internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions options, CancellationToken closed)
 {
+    /// <summary>The largest request that is processed on the caller's thread.</summary>
     public const int SmallBytes = 4_096;
 
     private readonly CancellationTokenSource _ending = new();
@@ -34,7 +38,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
 
     public void Cancel() => _ending.Cancel();
 
-    /// <summary>Throws nothing but <see cref="RpcException"/>.</summary>
+    /// <summary>Runs the call. Every failure is thrown as an <see cref="RpcException"/>.</summary>
     public async Task RunAsync(IMessage request, Serving serve)
     {
         using var byCaller = options.CancellationToken.Register(Cancel);
@@ -42,7 +46,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         if (options.Deadline is { } deadline && node.HasDeadlines) _ending.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
         var bytes = request.ToByteArray();
         var from = Visitor is null ? IPAddress.Loopback : Visitor.RemoteAddress;
-        // Checking a large document takes long, and the caller's thread may be that of a user interface.
+        // Validating a large document is slow, and the caller may be on a UI thread.
         if (bytes.Length > SmallBytes) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var failure = await PassGateAsync(bytes, from, serve).ConfigureAwait(false);
         _ending.CancelAfter(Timeout.Infinite);
@@ -50,6 +54,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         if (failure is not null) throw IsInApplication ? WithSettingNames(failure) : failure;
     }
 
+    /// <summary>Rewrites an error message so that it names the application's settings instead of the flags of <c>swim node</c>.</summary>
     public static RpcException WithSettingNames(RpcException failure)
     {
         if (failure.Trailers.GetValueBytes(ApiErrors.Trailer) is not { } bytes) return failure;
@@ -79,11 +84,13 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         async Task ServeAsync(HttpContext context)
         {
             failure = await TryServeAsync(api, request, serve, call).ConfigureAwait(false);
+
+            // The audit trail reads the call's result from this header.
             context.Response.Headers.GrpcStatus = ((int)(failure?.StatusCode ?? StatusCode.OK)).ToString(CultureInfo.InvariantCulture);
         }
     }
 
-    // The service gets a copy made of bytes, so that it sees the texts as any other node would.
+    // The service gets a copy that is parsed from bytes, so that it sees the same strings as it would in a remote call.
     private async Task<RpcException?> TryServeAsync(ApiMethod api, byte[] request, Serving serve, HttpCall context)
     {
         if (request.Length > GrpcSetup.RequestBytesMax)

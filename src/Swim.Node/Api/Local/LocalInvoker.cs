@@ -9,8 +9,8 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api.Local;
 
 /// <summary>Lets a gRPC client call the services of a node in its own process, without a socket.</summary>
-/// <param name="node">Whose services.</param>
-/// <param name="closed">Ends the calls that are under way.</param>
+/// <param name="node">The node whose services are called.</param>
+/// <param name="closed">A token that cancels all calls in progress when the client is disposed.</param>
 internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : CallInvoker, IAcceptsJobs
 {
     public static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
@@ -19,13 +19,15 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
 
     public CancellationToken Closed => closed;
 
-    /// <summary>Told the route and the status of each call that has ended.</summary>
+    /// <summary>A callback that receives the route and the status of each finished call.</summary>
     public Action<string, string>? OnEnded { get; init; }
 
-    /// <summary>The request for a web page whose caller makes the calls; null for the application's own client.</summary>
+    /// <summary>
+    /// The dashboard request on whose behalf, and with whose permissions, the calls are made. It is null for the application's own client.
+    /// </summary>
     public ApiCall? Visitor { get; init; }
 
-    /// <summary>True where messages are to name settings, and not the options of <c>swim node</c>.</summary>
+    /// <summary>True if error messages should name the application's settings instead of the flags of <c>swim node</c>.</summary>
     public bool IsInApplication { get; init; } = true;
 
     private WorkflowsService Workflows => field ??= new(node);
@@ -56,7 +58,7 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
 
-    // Every job makes these calls, so they take the shortest way.
+    // Every job makes these calls, so they take the fast path. Returns null if the call needs access checks or a copy of its request.
     private IDisposable? CallDirectly<TRequest, TResponse>(
         Method<TRequest, TResponse> method, CallOptions options, object request) => request switch
         {
@@ -99,7 +101,7 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
 
     private static NotSupportedException NotUsed(IMethod method) => new($"The client does not call {method.Name} in this way.");
 
-    // Holds one message, so that a slow reader slows the service down.
+    // Connects a streaming service method to its caller. It buffers one message, so that a slow reader slows the service down.
     private sealed class Pipe<T> : IServerStreamWriter<T>, IAsyncStreamReader<T>
     {
         private readonly Channel<T> _messages = Channel.CreateBounded<T>(1);

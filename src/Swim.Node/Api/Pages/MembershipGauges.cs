@@ -5,13 +5,16 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Api.Pages;
 
-/// <summary>How the membership fares when a scrape asks. What the loop does not answer in time is left out: an old value would lie.</summary>
+/// <summary>
+/// Publishes the metrics of the membership protocol, which are read on demand during a scrape. If the membership loop doesn't respond in
+/// time, its values are omitted, because an outdated value would mislead.
+/// </summary>
 internal sealed class MembershipGauges
 {
     private readonly Func<NodeParts?> _parts;
     private readonly RecentSnapshot<MembershipSnapshot?> _look;
 
-    /// <summary>Of the node of which <paramref name="parts"/> gives the parts once it has begun.</summary>
+    /// <summary>Registers the gauges. The <paramref name="parts"/> callback returns null until the node has started.</summary>
     public MembershipGauges(Meter meter, Func<NodeParts?> parts)
     {
         _parts = parts;
@@ -33,7 +36,7 @@ internal sealed class MembershipGauges
         OfPackets(meter, "swim_membership_received_bytes_total", "By", static packets => packets.Received, static count => count.Bytes, "Bytes of valid membership packets received, by kind.");
     }
 
-    /// <summary>Looks into the membership loop for the scrape to come.</summary>
+    /// <summary>Takes a new snapshot of the membership loop for the next scrape.</summary>
     public Task LookAsync() => _look.RefreshAsync();
 
     private IEnumerable<Measurement<long>> Members()

@@ -7,14 +7,19 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Api.Pages;
 
-/// <summary>The page that Prometheus scrapes: from the first moment all that the node measures, and what it is like when it is asked.</summary>
+/// <summary>
+/// Serves <c>/metrics</c>, the page that Prometheus scrapes. It combines the counters and histograms that have accumulated since startup
+/// with gauges that are read during the scrape.
+/// </summary>
 internal sealed class MetricsPage : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
     private readonly NodeGauges _gauges;
     private readonly PrometheusScrape _scrape;
 
-    /// <summary>Adds up from here on, so before anything can be counted.</summary>
+    /// <summary>
+    /// Starts collecting measurements. Create this instance before anything is measured, because earlier measurements are missed.
+    /// </summary>
     public MetricsPage(NodeMetrics metrics, Func<NodeParts?> parts, int slots)
     {
         _gauges = new NodeGauges(metrics.Meter, parts, slots);
@@ -32,7 +37,10 @@ internal sealed class MetricsPage : IDisposable
         new("GetMetrics", Audience.Users, Role.Read),
         ScrapeAsync);
 
-    /// <summary>The page as it is now. One at a time, so that many requests do not fill the queues of the loops.</summary>
+    /// <summary>
+    /// Returns the current metrics as text. Scrapes run one at a time, so that many requests can't fill the input queues of the node's
+    /// loops.
+    /// </summary>
     public async Task<string> WriteAsync(CancellationToken cancellation)
     {
         await _turn.WaitAsync(cancellation).ConfigureAwait(false);

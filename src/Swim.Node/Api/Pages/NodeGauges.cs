@@ -6,14 +6,17 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Api.Pages;
 
-/// <summary>What a scrape reads off the node: its members and its state, each as it is at that moment.</summary>
+/// <summary>
+/// Publishes the gauges that describe a node's current state, such as its workflows, tasks, memory and disk. Most values come from a
+/// snapshot of the state loop, which is taken on demand.
+/// </summary>
 internal sealed class NodeGauges
 {
     private readonly Func<NodeParts?> _parts;
     private readonly MembershipGauges _membership;
     private readonly RecentSnapshot<StateSnapshot> _look;
 
-    /// <summary>Of the node of which <paramref name="parts"/> gives the parts once it has begun.</summary>
+    /// <summary>Registers the gauges. The <paramref name="parts"/> callback returns null until the node has started.</summary>
     public NodeGauges(Meter meter, Func<NodeParts?> parts, int slots)
     {
         _parts = parts;
@@ -69,7 +72,7 @@ internal sealed class NodeGauges
         meter.CreateObservableCounter("swim_workflows_set_aside_total", () => OfLook(static look => look.WorkflowsSetAside), description: "Workflows quarantined on this node's disk because every other owner rejects them.");
         OfState(meter, "swim_handoff_buckets", static look => look.HandoffBuckets, "Buckets stored here that must be moved to their owners.");
         OfState(meter, "swim_handoff_waiting", static look => look.HandoffWaiting, "Transfers of buckets that wait for an owner that is down.");
-        // 48 bits: a double holds them all.
+        // Prometheus stores values as doubles, which represent 48 bits exactly.
         OfState(meter, "swim_ring_fingerprint", static look => (long)(look.RingFingerprint >> 16), "Upper 48 bits of the ring's fingerprint; equal on nodes that agree on all owners.");
         OfState(meter, "swim_ring_others", static look => look.OnOtherRings, "Members that are up and last reported a different ring.");
         meter.CreateObservableCounter("swim_rings_alone_total", () => OfLook(static look => look.RingsAlone), description: "Times that this node changed its ring although the others had not agreed to it within 10 s.");
@@ -83,7 +86,7 @@ internal sealed class NodeGauges
         AddMethods(meter);
     }
 
-    /// <summary>Looks into both loops for the scrape to come.</summary>
+    /// <summary>Takes new snapshots of the membership loop and the state loop for the next scrape.</summary>
     public Task LookAsync() => Task.WhenAll(_membership.LookAsync(), _look.RefreshAsync());
 
     private void AddMethods(Meter meter)

@@ -1,10 +1,11 @@
 namespace Swim.Node.Api.Pages;
 
 /// <summary>
-/// The snapshot of a loop that its gauges share. It is taken when somebody reads them, so an unobserved node pays nothing. It is null if
-/// the loop does not answer in time, since an old value would mislead.
+/// Caches a snapshot of one of the node's loops, so that all gauges of a scrape share it. The snapshot is taken only when a gauge is read,
+/// so a node that nobody monitors pays nothing. The snapshot is null if the loop doesn't respond in time, because an outdated value would
+/// mislead.
 /// </summary>
-/// <param name="ask">Asks the loop; gives null before the node has started.</param>
+/// <param name="ask">Requests a snapshot from the loop. It returns null before the node has started.</param>
 /// <param name="time">Measures the snapshot's age.</param>
 internal sealed class RecentSnapshot<T>(Func<Task<T>?> ask, TimeProvider time)
     where T : class?
@@ -14,7 +15,9 @@ internal sealed class RecentSnapshot<T>(Func<Task<T>?> ask, TimeProvider time)
 
     private volatile Taken? _last;
 
-    /// <summary>Blocks if the last one is too old: the callback of a gauge cannot be asynchronous.</summary>
+    /// <summary>
+    /// Returns the snapshot. This method blocks if the cached snapshot is too old, because a gauge's callback can't be asynchronous.
+    /// </summary>
     public T? Read()
     {
         if (_last is { } last && time.GetElapsedTime(last.At) < AgeMax) return last.Value;
@@ -23,7 +26,7 @@ internal sealed class RecentSnapshot<T>(Func<Task<T>?> ask, TimeProvider time)
         return Keep(answer);
     }
 
-    /// <summary>Takes a new one, so that the reads that follow need not block.</summary>
+    /// <summary>Takes a new snapshot, so that the following reads don't need to block.</summary>
     public async Task RefreshAsync()
     {
         if (ask() is not { } answer) return;

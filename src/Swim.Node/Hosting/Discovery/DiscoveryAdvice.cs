@@ -2,7 +2,10 @@ using Swim.Client;
 
 namespace Swim.Node.Hosting.Discovery;
 
-/// <summary>What discovery tells the operator. The reasons for not joining follow a colon.</summary>
+/// <summary>
+/// The messages with which discovery explains a problem to the operator. The reasons for not joining start in lowercase, because they
+/// follow a colon.
+/// </summary>
 internal static class DiscoveryAdvice
 {
     public const string CutOff = "This ephemeral instance has lost touch with the other members and with the database, so they may "
@@ -31,7 +34,7 @@ internal static class DiscoveryAdvice
             : $"none of its members ({Names(view.ToJoin)}) has answered yet. Check --bind, --advertise, --tls and the network.";
     }
 
-    /// <summary>Null without strangers.</summary>
+    /// <summary>Returns a warning about a second cluster in the same table, or null if there is none.</summary>
     public static string? SecondCluster(IMemberStore store, List<ListedMember> strangers) => strangers.Count == 0 ? null
         : $"A second cluster ({Names(strangers)}) uses the name '{store.Name}' in this database. Each has its own jobs, and schedules "
             + $"fire in both. To merge them for good, start this instance once with --seeds {strangers[0].Address} and the same keys. "

@@ -11,9 +11,14 @@ using Swim.Node.Sealing;
 namespace Swim.Node.Hosting.Discovery;
 
 /// <summary>
-/// Leads a node to its cluster by a list in the application's database, and keeps it listed there. The list is replaced as a whole, and
-/// only if it is unchanged. So one node founds the cluster, and none does if a member has renewed meanwhile.
+/// Finds a node's cluster through a member list in the application's database, and keeps the node's entry in that list renewed. The list is
+/// replaced as a whole, and only if it hasn't changed since it was read. So exactly one node creates a new cluster, and no node does if a
+/// member has renewed its entry in the meantime.
 /// </summary>
+/// <remarks>
+/// An ephemeral member whose entry goes silent is removed automatically, together with its data. So before it acknowledges a job of which
+/// it may have the only copy, it sets a flag in its entry that prevents the removal. See docs/internals/membership.md.
+/// </remarks>
 internal sealed class DiscoveryLoop(
     NodeOptions node, NodeId self, MemberMeta meta, MembershipLoop membership, AesGcmSeal? seal, DeploymentLog log)
 {
@@ -30,15 +35,20 @@ internal sealed class DiscoveryLoop(
     private volatile string? _problem;
     private volatile SeedList? _running;
     private long? _failedAt;
+
+    // The flag that the current round writes, or null. It completes once the flag is in the table and protects this member.
     private TaskCompletionSource? _mark;
 
     /// <inheritdoc cref="JoinAdvice"/>
     public string WhyNotJoined => _whyNotJoined;
 
-    /// <summary>What is wrong although the node is a member, and what to do; null for nothing.</summary>
+    /// <summary>Describes a discovery problem of a node that has already joined, and what to do. It is null if there is none.</summary>
     public string? Problem => _problem;
 
-    /// <summary>The members that renew their entries, in place of a platform's list of instances; null while that cannot be told.</summary>
+    /// <summary>
+    /// The addresses of the members that renew their entries, which replace a platform's list of instances. It is null while they can't be
+    /// determined.
+    /// </summary>
     public SeedList? Running => _running;
 
     /// <summary>Completes when the list has been read for the first time, and the calls to its members are queued.</summary>
@@ -49,7 +59,9 @@ internal sealed class DiscoveryLoop(
 
     private bool ReachesMost => AcknowledgmentVeto.ReachesMost(membership.Members, self);
 
-    /// <summary>False if a stored job must not be acknowledged, since the others might remove this member with its only copy.</summary>
+    /// <summary>
+    /// Returns false if a stored job must not be acknowledged, because the other members might remove this member with the only copy.
+    /// </summary>
     public ValueTask<bool> MayAcknowledgeAsync(Command command, Submitted reply, CancellationToken cancel) =>
         node.Ephemeral && AcknowledgmentVeto.NeedsFlag(command, reply, membership.Members, self) ? FlagAsync(cancel) : new(true);
 
@@ -61,22 +73,25 @@ internal sealed class DiscoveryLoop(
         return marked.IsCompleted;
     }
 
-    /// <summary>Who is meant by a call to that address. It may have passed to another deployment, which must not be joined.</summary>
+    /// <summary>
+    /// Returns the IDs of the nodes that may accept a call to an address, or an empty list if any node may. The address may have passed to
+    /// another deployment, which this node must not join.
+    /// </summary>
     public IEnumerable<NodeId> ExpectedAt(string address, MembersSnapshot members)
     {
         if (node.Seeds.Any(seed => seed.ToString() == address)) return [];
         var known = members.Members.Values.Where(member => member.Meta.GrpcAddress == address);
         var called = _called.Where(entry => entry.Address == address);
-        // The own ID keeps the list from being empty, which would admit anybody.
+        // This node's own ID keeps the list from being empty, which would let any node accept the call.
         return [self, .. known.Select(static member => member.Id), .. called.Select(static entry => entry.Id)];
     }
 
-    /// <summary>Runs until the node stops. If its data ends with it, it then takes itself off the list.</summary>
+    /// <summary>Runs until the node stops. If the node won't come back with its data, it then removes its entry from the list.</summary>
     public async Task RunAsync(bool hasData, Func<bool> isGoneForGood, Func<bool> isDegraded, CancellationToken stopping)
     {
         if (hasData && node.Ephemeral) _guard.OnRestarted();
 
-        // Data or seeds decide the cluster. A node that also searched the list could merge that cluster with another.
+        // Existing data or seeds determine the cluster. A node that also searched the list could merge that cluster with another.
         if (hasData || node.Seeds.Count > 0)
             await membership.Joined.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!stopping.IsCancellationRequested)
@@ -89,12 +104,13 @@ internal sealed class DiscoveryLoop(
             await Task.WhenAny(pause, isMember ? _guard.Asked : membership.Joined).ConfigureAwait(false);
         }
 
-        // If this fails, the entry falls silent, as after a crash.
+        // If this fails, the entry is simply no longer renewed, as after a crash.
         if (membership.IsReady && isGoneForGood())
             await RoundAsync(UnlistAsync, _options.FarewellTime, CancellationToken.None).ConfigureAwait(false);
     }
 
-    // A step returns false if another node has written first, and is then repeated with a new reading.
+    // Reads the list and runs a step, and returns any exception. A step returns false if another node has written first, and is then
+    // repeated with a fresh list.
     private async Task<Exception?> RoundAsync(Func<Reading, Task<bool>> step, TimeSpan time, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -107,7 +123,7 @@ internal sealed class DiscoveryLoop(
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // The store runs code of the application and of its database provider.
+            // The store runs code of the application and of its database provider, so it can throw anything.
             return fault;
         }
     }
@@ -115,8 +131,8 @@ internal sealed class DiscoveryLoop(
     private async Task<bool> SearchAsync(Reading reading)
     {
         var view = reading.View;
-        // A node that is listed already has won before, and has missed the answer or has crashed. One that has left may only
-        // have failed to take its entry off the list.
+        // A node that is already listed created the cluster earlier, and then missed the database's response or crashed. That doesn't apply
+        // to a node that has left, which may just have failed to remove its entry.
         if ((view.IsListed && !membership.HadLeft) || MayFound(view))
         {
             if (!view.IsListed && !await TryWriteAsync(reading, [view.Own]).ConfigureAwait(false)) return false;
@@ -129,7 +145,8 @@ internal sealed class DiscoveryLoop(
         return true;
     }
 
-    // After a failure of the store, members get the time to list themselves first.
+    // A new cluster may start only if no listed node is running. Unless the operator allows it or this is development, none may have had a
+    // persistent disk either. After a failure of the store, existing members first get time to list themselves.
     private bool MayFound(ListView view) => view.IsDeserted
         && (_failedAt is not { } failed || node.Clock.GetElapsedTime(failed) >= _options.Period)
         && (node.Bootstrap || _options.IsDevelopment || view.All.All(static entry => entry.AllEphemeral));
@@ -140,7 +157,7 @@ internal sealed class DiscoveryLoop(
         Call(view.OutOfTouch);
         if (!await TryWriteAsync(reading, view.Renewed).ConfigureAwait(false)) return false;
         _guard.OnRenewed(_mark, ReachesMost);
-        // Silence in the database does not prove that an instance is gone, so a minority must not remove the others.
+        // A silent entry doesn't prove that its instance is gone, so a minority must not remove the other members.
         _running = ReachesMost ? new SeedList(view.Addresses, IsOnlySelf: false) : null;
         Report(DiscoveryAdvice.SecondCluster(_options.Store, view.Strangers));
         return true;
@@ -173,7 +190,7 @@ internal sealed class DiscoveryLoop(
         _problem = problem;
     }
 
-    // A provider may block or ignore the token, and must not hold up the node's stop.
+    // A database provider may block or ignore the token, and must not delay the node's shutdown.
     private async Task<Reading> ReadAsync(CancellationToken cancel)
     {
         var stored = await Task.Run(() => _options.Store.ReadAsync(_scope, cancel), cancel).WaitAsync(cancel).ConfigureAwait(false);

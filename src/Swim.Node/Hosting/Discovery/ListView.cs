@@ -2,7 +2,11 @@ using Swim.Core.Membership;
 
 namespace Swim.Node.Hosting.Discovery;
 
-/// <summary>What one reading of the list means to the node <paramref name="own"/>, which knows these <paramref name="members"/>.</summary>
+/// <summary>
+/// Interprets one read of the discovery table's member list for the local node, in light of the <paramref name="members"/> that the node
+/// knows through the membership protocol. It decides whom to contact and what to write back. The list can contain entries of several
+/// clusters.
+/// </summary>
 internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember own, MembersSnapshot members, Renewals renewals)
 {
     public IReadOnlyList<ListedMember> All => list;
@@ -11,11 +15,13 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
 
     public bool IsListed => list.Any(IsOwn);
 
-    /// <summary>True where no listed node can still be running, and none has been in touch with this one.</summary>
+    /// <summary>True if no listed node can still be running, and this node knows no live peer.</summary>
     public bool IsDeserted => list.All(entry => renewals.IsSilent(entry) || IsReplaced(entry))
         && !Others.Any(static member => member.State is MemberState.Alive or MemberState.Suspect);
 
-    /// <summary>Whom a new node calls. They are of one cluster, since a node that called two would merge them.</summary>
+    /// <summary>
+    /// The entries that a new node contacts. They all belong to one cluster, because a node that contacted two would merge them.
+    /// </summary>
     public List<ListedMember> ToJoin
     {
         get
@@ -25,13 +31,13 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
         }
     }
 
-    /// <summary>Whom a member calls: those of its cluster that it does not reach at their listed address.</summary>
+    /// <summary>The entries that a member contacts: those of its own cluster that it doesn't reach at their listed address.</summary>
     public List<ListedMember> OutOfTouch => [.. list.Where(entry => !IsOwn(entry) && IsOfOwnCluster(entry) && !IsReached(entry))];
 
     /// <summary>The running members of other clusters.</summary>
     public List<ListedMember> Strangers => [.. list.Where(entry => !IsOfOwnCluster(entry) && renewals.IsRunning(entry))];
 
-    /// <summary>The addresses of those in this cluster that may be running, or must not be removed.</summary>
+    /// <summary>The addresses of this cluster's members that may be running, or that must not be removed.</summary>
     public HashSet<string> Addresses =>
     [
         own.Address,
@@ -39,7 +45,9 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
             .Select(static entry => entry.Address),
     ];
 
-    /// <summary>The list with this node's entry renewed in its place. A silent entry stays only as long as its node is a member.</summary>
+    /// <summary>
+    /// The list to write back, with this node's entry renewed. A silent entry stays only as long as its node is a member.
+    /// </summary>
     public List<ListedMember> Renewed
     {
         get
@@ -49,7 +57,7 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
         }
     }
 
-    /// <summary>The list without this node; null where that would hide a cluster that goes on.</summary>
+    /// <summary>The list without this node's entry. It is null if removing the entry would hide a cluster that is still running.</summary>
     public List<ListedMember>? WithoutOwn => !Others.Any() || list.Any(entry => !IsOwn(entry) && IsMember(entry))
         ? [.. list.Where(entry => !IsOwn(entry))]
         : null;
@@ -67,6 +75,7 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
 
     private bool IsOfOwnCluster(ListedMember entry) => IsKnown(entry) || entry.Cluster == Cluster;
 
+    /// <summary>Returns true if this node has taken over the entry's machine and port, so that the entry's node can't be running.</summary>
     private bool IsReplaced(ListedMember entry) => entry.Machine == own.Machine && entry.Address == own.Address;
 
     private bool IsReached(ListedMember entry) =>

@@ -2,7 +2,10 @@ using Swim.Core.Kernel;
 
 namespace Swim.Node.Hosting.Discovery;
 
-/// <summary>Makes <see cref="AcknowledgmentVeto"/> thread-safe, and lets callers wait until the table has the flag.</summary>
+/// <summary>
+/// Coordinates the flag in an ephemeral member's discovery entry, which protects the member from automatic removal while it may have the
+/// only copy of a job. It makes <see cref="AcknowledgmentVeto"/> thread-safe, and lets callers wait until the table has the flag.
+/// </summary>
 internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
 {
     private readonly Lock _lock = new();
@@ -11,19 +14,21 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
     private TaskCompletionSource _asked = NewSignal();
     private TaskCompletionSource? _mark;
 
-    /// <summary>Ends when a mark is wanted that the last round has not seen.</summary>
+    /// <summary>A task that completes when a new flag is requested, so that the discovery loop renews the entry immediately.</summary>
     public Task Asked => Volatile.Read(ref _asked).Task;
 
     private TimeSpan Elapsed => clock.GetElapsedTime(_startedAt);
 
-    /// <summary>The node has the data of a former life, which may have left a mark, or have been removed.</summary>
+    /// <summary>
+    /// Records that the node has restarted with existing data. It may have been flagged before the restart, or may have been removed since.
+    /// </summary>
     public void OnRestarted()
     {
         lock (_lock) _veto.MayBeRemoved = true;
         _ = MarkAsync();
     }
 
-    /// <summary>Ends once the list has the mark.</summary>
+    /// <summary>Requests the flag. The task completes once the table has it.</summary>
     public Task MarkAsync()
     {
         lock (_lock)
@@ -35,7 +40,9 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
         }
     }
 
-    /// <summary>Gives the mark that this round has to write, if any. It is dropped once all work has had its copies for a while.</summary>
+    /// <summary>
+    /// Returns the flag that this renewal must write, or null. The flag is dropped once all work has been replicated for a while.
+    /// </summary>
     public TaskCompletionSource? BeginRound(bool hasCopies)
     {
         lock (_lock)
@@ -46,7 +53,10 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
         }
     }
 
-    /// <summary>The entry was written. A member that has been silent may be removed already, and only the others can tell it so.</summary>
+    /// <summary>
+    /// Records that the entry was written, and releases the waiting callers if the flag can be trusted. A member that has been silent may
+    /// already have been removed, and only the other members can tell it that.
+    /// </summary>
     public void OnRenewed(TaskCompletionSource? mark, bool reachesMost)
     {
         lock (_lock)

@@ -1,6 +1,9 @@
 namespace Swim.Node.Hosting.Discovery;
 
-/// <summary>Which entries this node has itself seen renewed, and which it has seen unchanged for <paramref name="silence"/>.</summary>
+/// <summary>
+/// Tracks which entries of the discovery table are being renewed. An entry is silent once this node has seen it unchanged for
+/// <paramref name="silence"/>. Only this node's clock is used, so the members' clocks don't need to agree.
+/// </summary>
 internal sealed class Renewals(TimeSpan silence, TimeProvider clock)
 {
     private Dictionary<string, Sighting> _seen = [];
@@ -18,11 +21,12 @@ internal sealed class Renewals(TimeSpan silence, TimeProvider clock)
         }
     }
 
-    /// <summary>While the database is down nobody can renew, so that time proves nothing.</summary>
+    /// <summary>Restarts all timers. No member can renew its entry while the database is down, so that time proves nothing.</summary>
     public void OnFailure() => _seen.Clear();
 
     public bool IsSilent(ListedMember entry) => clock.GetElapsedTime(_seen[entry.Node].Since, _readAt) >= silence;
 
+    /// <summary>Returns true if this node has seen the entry change recently.</summary>
     public bool IsRunning(ListedMember entry) => _seen[entry.Node].HasChanged && !IsSilent(entry);
 
     private sealed record Sighting(DateTimeOffset Renewed, long Since, bool HasChanged);

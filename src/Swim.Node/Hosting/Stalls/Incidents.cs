@@ -8,16 +8,20 @@ using Swim.Node.Observability;
 namespace Swim.Node.Hosting.Stalls;
 
 /// <summary>
-/// Which workflows and schedules were in hand when this node hung or ended. The file has a line for each time: ID, Unix milliseconds and
-/// the program's version. Lines of another version do not count, since it may have mended the cause. Of any thread.
+/// Records which workflow or schedule the node was processing each time that it hung or crashed. One that does so twice within a day is
+/// quarantined at the next startup. This class is thread-safe.
 /// </summary>
+/// <remarks>
+/// The file has one line per incident, with the ID, the time in Unix milliseconds and the program's version. Lines from another version are
+/// ignored, because this version may have fixed the cause.
+/// </remarks>
 internal sealed class Incidents
 {
     public const string FileName = "incidents";
 
     private const int KeptMax = 1_000;
 
-    // Two that lie further apart are taken for chance.
+    // Two incidents that are further apart than this are considered a coincidence.
     private const long RepeatMs = 24 * 60 * 60 * 1_000;
 
     private static readonly string Version =
@@ -39,7 +43,7 @@ internal sealed class Incidents
         }
     }
 
-    /// <summary>Those that have stopped the node twice.</summary>
+    /// <summary>The workflows and schedules that have stopped the node twice.</summary>
     public IReadOnlyList<WorkflowId> Offenders
     {
         get
@@ -48,7 +52,7 @@ internal sealed class Incidents
         }
     }
 
-    /// <summary>Notes one durably. True where that makes an offender.</summary>
+    /// <summary>Records an incident durably. Returns true if the workflow or schedule must now be quarantined.</summary>
     public bool Note(WorkflowId id, long atMs)
     {
         lock (_gate)
@@ -60,7 +64,7 @@ internal sealed class Incidents
         }
     }
 
-    /// <summary>It was deleted.</summary>
+    /// <summary>Removes the incidents of a workflow or schedule that has been deleted.</summary>
     public void Forget(WorkflowId id)
     {
         lock (_gate)

@@ -1,4 +1,4 @@
 namespace Swim.Node.Hosting.Stalls;
 
-/// <summary>A loop of the node stands still, and only a new process helps.</summary>
+/// <summary>The exception with which the watchdog fails a node when one of its loops has hung, and only a restart can help.</summary>
 internal sealed class NodeStalledException(string message) : Exception(message);

@@ -1,8 +1,8 @@
 namespace Swim.Node.Hosting.Stalls;
 
 /// <summary>
-/// Notices when the application has blocked the thread pool. Replication and handlers need the pool, whereas membership probes don't, so
-/// the node would look healthy to its peers.
+/// Detects, for the watchdog, that the application has blocked the thread pool. Replication and handlers need the pool, whereas membership
+/// probes don't, so the node would otherwise look healthy to its peers.
 /// </summary>
 internal sealed class ThreadPoolWatch
 {
@@ -15,7 +15,7 @@ internal sealed class ThreadPoolWatch
     private TimeSpan _cpuTimeAtProgress;
     private long _completedAtProgress;
 
-    /// <summary>The number of consecutive looks that have found waiting items and no progress.</summary>
+    /// <summary>The number of consecutive samples that have found queued items and no progress.</summary>
     public int Looks { get; private set; }
 
     public void Look(long pendingItems, long completedItems, TimeSpan cpuTime)

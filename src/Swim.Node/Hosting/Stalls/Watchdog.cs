@@ -42,12 +42,12 @@ internal sealed class Watchdog : IDisposable
 
     public required PendingIo Disk { get; init; }
 
-    /// <summary>Says what makes no progress; null while all is well.</summary>
+    /// <summary>Describes the current stall, or is null if there is none.</summary>
     public string? Stall => _stall;
 
     private TimeSpan LoopTime => Math.Max(_ofState.Looks, _ofMembership.Looks) * _times.Period;
 
-    // A loop that waits for the disk may have begun its input a little earlier.
+    // Half of the timeout is enough, because a loop that is waiting for the disk may have started its input a little earlier.
     private bool IsDiskToBlame => 2 * _ofDisk.Looks * _times.Period >= _times.Notice;
 
     public void Start() => _thread.Start();
@@ -62,7 +62,7 @@ internal sealed class Watchdog : IDisposable
         if (Thread.CurrentThread != _thread && _thread.IsAlive) _thread.Join();
     }
 
-    // The application's logger or the disk may be the very thing that hangs.
+    // Writes a report on another thread with a timeout, because the application's logger or the disk may be the very thing that hangs.
     private static void Report(Action write) => Task.WaitAny([DedicatedThread.RunAsync(write)], ReportTimeout);
 
     private void Run()
@@ -84,6 +84,9 @@ internal sealed class Watchdog : IDisposable
         var oldestIo = Disk.Oldest;
         _ofState.Look(_state.Loop.Steps, _state.InHand.Subject, _state.InHand.Passed);
         _ofMembership.Look(_membership.Loop.Steps);
+
+        // The disk is sampled like a loop. An odd step count means that it is busy, and progress means that the oldest operation has
+        // changed.
         _ofDisk.Look(steps: oldestIo == 0 ? 0 : 1, passed: oldestIo);
         _ofThreadPool.Look(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount, Environment.CpuUsage.TotalTime);
 
@@ -91,7 +94,7 @@ internal sealed class Watchdog : IDisposable
             || _ofThreadPool.Looks * _times.Period >= _times.ThreadPoolNotice;
         if (isStalled && _stall is null) Begin();
         else if (!isStalled && _stall is not null) End();
-        // A new process would wait for the same disk.
+        // A stall that the disk causes isn't fatal, because a restarted node would wait for the same disk.
         else if (LoopTime >= _times.End && !_state.WaitsForDisk && !IsDiskToBlame)
             throw new NodeStalledException($"{_stall} Start the node again.");
     }
@@ -101,7 +104,7 @@ internal sealed class Watchdog : IDisposable
         var isLoopStalled = LoopTime >= _times.Notice;
         _stall = isLoopStalled ? ReportLoop() : ReportResource();
 
-        // Without a peer to take over, the node does whatever it still can.
+        // If only the disk or the thread pool has stalled and no peer can take over, the node keeps doing whatever it still can.
         if (!isLoopStalled && _membership.Members.Members.Values.Count(static member => member.IsLive) <= 1) return;
         _state.Loop.IsSuspended = true;
         _membership.Loop.IsSuspended = true;
@@ -132,7 +135,7 @@ internal sealed class Watchdog : IDisposable
         return stall;
     }
 
-    // What was derived of an offender is in every part of the core, so only a new start sets it aside.
+    // Resumes the node. A workflow can be quarantined only by a restart, because state that was derived from it exists throughout the core.
     private void End()
     {
         if (_hasOffender) throw new NodeStalledException($"{_stall} That was the second time: start the node again to set it aside.");

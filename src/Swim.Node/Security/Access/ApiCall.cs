@@ -10,8 +10,9 @@ using Swim.Node.Http;
 namespace Swim.Node.Security.Access;
 
 /// <summary>
-/// One call to a node with TLS: who makes it, and what it is about. The gate judges the method; the services ask here about what only
-/// the request says.
+/// The security context of one call to a node with TLS: who the caller is, what it may do, and what the call acts on. The <c>AccessGate</c>
+/// authorizes the method before the body is read. Services then use this class to authorize the namespaces, tools and pools that the
+/// request names.
 /// </summary>
 internal sealed class ApiCall(HttpContext http, MethodRule rule)
 {
@@ -19,18 +20,21 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public MethodRule Rule => rule;
 
-    /// <summary>Read once, because the calls of one page or batch run concurrently and <see cref="Http"/> is not thread-safe.</summary>
+    /// <summary>
+    /// The caller's address. It is read once, because the calls of one dashboard page or batch run concurrently, and <see cref="Http"/>
+    /// isn't thread-safe.
+    /// </summary>
     public IPAddress? RemoteAddress { get; } = http.Connection.RemoteIpAddress;
 
     public string Address { get; } = TextOf(http.Connection.RemoteIpAddress);
 
-    /// <summary>The caller's token, if its signature holds. It may have ended.</summary>
+    /// <summary>The caller's token, if its signature is valid. It may have expired or been revoked.</summary>
     public ClusterToken? Token { get; set; }
 
-    /// <summary>The caller's certificate, if it came with one and no token.</summary>
+    /// <summary>The caller's node certificate, if it presented one and no token.</summary>
     public NodeProof? Peer { get; set; }
 
-    /// <summary>Why the caller counts as nobody; null once it has proved who it is.</summary>
+    /// <summary>The reason why the caller isn't authenticated, or null if it is.</summary>
     public Denial? Doubt { get; set; }
 
     public string Name { get; set; } = "";
@@ -42,20 +46,21 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public string? Namespace { get; private set; }
 
-    /// <summary>The workflow, member, key, token or pools.</summary>
+    /// <summary>The workflow, member, key, token or pools that the call acts on, for the audit trail.</summary>
     public string? Subject { get; set; }
 
+    /// <summary>The reason why the call was rejected, or null if it hasn't been.</summary>
     public Denial? Denied { get; set; }
 
-    /// <summary>Null on a node without TLS, where everybody may do everything.</summary>
+    /// <summary>Returns the security context of a call. It is null on a node without TLS, where every caller has full access.</summary>
     public static ApiCall? Of(ServerCallContext context) => HttpCall.FeatureOf<ApiCall>(context);
 
     public static string TextOf(IPAddress? address) => $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
 
-    /// <summary>Notes the workflow for the audit trail; returns who is to be kept with it.</summary>
+    /// <summary>Records the workflow for the audit trail, and returns the caller's identity to store with that workflow.</summary>
     public Principal ActOn(WorkflowId workflow) => ActOn(workflow.ToString());
 
-    /// <summary>The same for a call that names no workflow.</summary>
+    /// <summary>Records any other subject for the audit trail, and returns the caller's identity.</summary>
     public Principal ActOn(string subject)
     {
         Subject = subject;
@@ -81,7 +86,10 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
         if (pools.FirstOrDefault(pool => !Grants.MayServe(pool)) is { } missing) throw Deny(Lacks($"the grant serve={missing}"));
     }
 
-    /// <summary>A node asks another one about that one alone.</summary>
+    /// <summary>
+    /// Rejects a cluster-wide request unless the caller has the method's role. Another node has no role, and may only make a local request,
+    /// which concerns this node alone.
+    /// </summary>
     public void RequireUserUnless(bool isLocal)
     {
         if (!isLocal && Grants.Role < rule.Role) throw Deny(Denial.NoToken);
@@ -89,6 +97,6 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public Denial Lacks(string what) => Denial.Forbidden($"This needs {what}, but the token of {Name} allows only '{Grants}'.");
 
-    /// <summary>Notes a refusal, and returns it to be thrown.</summary>
+    /// <summary>Records a denial, and returns the exception to throw.</summary>
     public RpcException Deny(Denial denial) => (Denied = denial).ToException();
 }

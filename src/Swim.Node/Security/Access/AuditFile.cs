@@ -6,13 +6,16 @@ using Swim.Node.Platform;
 
 namespace Swim.Node.Security.Access;
 
-/// <summary>Appends lines, and keeps 16 files of a bounded size. It is opened for each line, so other tools may move it away.</summary>
+/// <summary>
+/// Appends lines to the audit trail's file, and rotates it through 16 files of a limited size. The file is reopened for each line, so
+/// external tools can move it away.
+/// </summary>
 internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64 << 20)
 {
     private readonly Lock _lock = new();
     private bool _mayBeTorn;
 
-    /// <summary>True once the operating system has the line.</summary>
+    /// <summary>Appends a line. Returns true once the operating system has accepted it.</summary>
     public bool TryAppend(string line)
     {
         try
@@ -31,7 +34,7 @@ internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64
     {
         if (new FileInfo(path) is { Exists: true } present && present.Length >= bytesMax) Rotate();
         using var file = PrivateFile.Open(path, FileMode.Append);
-        // A full disk may have taken half of the last line.
+        // After a failed write, as on a full disk, the file may end with a partial line.
         var bytes = Encoding.UTF8.GetBytes(_mayBeTorn ? $"\n{line}\n" : $"{line}\n");
         _mayBeTorn = true;
         file.Write(bytes);

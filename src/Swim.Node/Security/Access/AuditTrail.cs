@@ -7,17 +7,22 @@ using Swim.Node.Http;
 
 namespace Swim.Node.Security.Access;
 
-/// <summary>Says who changed what and who was refused, one JSON object a line. It never holds arguments or tokens.</summary>
+/// <summary>
+/// Records who changed what and whose calls were rejected, as one JSON object per line. It never contains arguments or tokens. Rejections
+/// are throttled per address, so that an attacker can't fill the disk.
+/// </summary>
 internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock)
 {
     private const int RefusalsMax = 10, AddressesMax = 100, SubjectLengthMax = 255;
     private static readonly JsonSerializerOptions Json = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
     private readonly Dictionary<string, int> _refusals = [];
 
-    /// <summary>Before anything is changed. False if the call must not go on.</summary>
+    /// <summary>
+    /// Records a call before it changes anything. Returns false if the line can't be written, in which case the call must be rejected.
+    /// </summary>
     public bool TryBegin(ApiCall call) => Write(call, "BEGUN");
 
-    /// <summary>Before the answer leaves.</summary>
+    /// <summary>Records the result of a call, before its response is sent.</summary>
     public void End(ApiCall call, bool hasBegun)
     {
         if (hasBegun) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
@@ -26,13 +31,13 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
             Refuse(call, Denial.Forbidden(refusal.Message));
     }
 
-    /// <summary>Only counts it if the address has had too many.</summary>
+    /// <summary>Records a rejected call. If its address has had too many rejections in this second, the call is only counted.</summary>
     public void Refuse(ApiCall call, Denial denial)
     {
         if (HasRoom(call.Address)) Write(call, denial.Code);
     }
 
-    /// <summary>Every second: counts the refusals that got no line of their own.</summary>
+    /// <summary>Writes the number of rejections that got no line of their own, and resets the counts. Call this every second.</summary>
     public void Flush()
     {
         lock (_refusals)
@@ -52,7 +57,7 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
         }
     }
 
-    // A gRPC call that fails before its first message has its status among the headers.
+    // A gRPC call that fails before its first message has its status in the headers.
     private static string ResultOf(HttpContext http) => http.RequestAborted.IsCancellationRequested ? "CANCELLED"
         : Enum.TryParse<StatusCode>(http.Response.Headers.GrpcStatus, out var status) && status != StatusCode.OK ? EnumName.Of(status)
         : http.Response.StatusCode < StatusCodes.Status400BadRequest ? "OK" : $"HTTP_{http.Response.StatusCode}";

@@ -3,7 +3,10 @@ using Grpc.Core;
 
 namespace Swim.Node.Security.Access;
 
-/// <summary>Bounds what one token can ask of this node, and one address before it shows a token. Nothing waits: it is refused.</summary>
+/// <summary>
+/// Limits the rate and the concurrency of calls to this node: per token, and per address for callers that haven't authenticated. A call
+/// that exceeds a limit is rejected instead of queued.
+/// </summary>
 internal sealed class CallLimits : IDisposable
 {
     public const int CallsMax = 512, WatchesMax = 100;
@@ -20,10 +23,13 @@ internal sealed class CallLimits : IDisposable
         (_strangers, _handshakes) = (AtOnce(StrangerCallsMax, Rate(StrangerPerSecond)), AtOnce(HandshakesMax, Rate(StrangerPerSecond)));
     }
 
-    /// <summary>For each address: with one bound for all, a few stalled handshakes would keep everybody out.</summary>
+    /// <summary>
+    /// Acquires a permit for a TLS handshake. The limit is per address, because a few stalled handshakes could otherwise keep every client
+    /// out.
+    /// </summary>
     public RateLimitLease EnterHandshake(string address) => _handshakes.AttemptAcquire(address);
 
-    /// <summary>Null for a node, which has no limits.</summary>
+    /// <summary>Acquires a permit for a call. Returns null for another node, which has no limits.</summary>
     public RateLimitLease? Enter(ApiCall call) => call switch
     {
         { Doubt: not null } => _strangers.AttemptAcquire(call.Address),
@@ -31,7 +37,7 @@ internal sealed class CallLimits : IDisposable
         _ => null,
     };
 
-    /// <summary>Counts one more call toward a token's rate; false where it has none left.</summary>
+    /// <summary>Counts one more call toward a token's rate limit. Returns false if the limit has been reached.</summary>
     public bool TrySpend(Client.Security.ClusterToken token)
     {
         using var lease = _rate.AttemptAcquire(token.IdText);
@@ -56,7 +62,7 @@ internal sealed class CallLimits : IDisposable
     private PartitionedRateLimiter<string> AtOnce(int most, PartitionedRateLimiter<string> rate) => PartitionedRateLimiter.CreateChained(
         Own(key => RateLimitPartition.GetConcurrencyLimiter(key, _ => new() { PermitLimit = most })), rate);
 
-    // The framework forgets a key that has been idle for ten seconds.
+    // The framework removes a partition that has been idle for ten seconds.
     private PartitionedRateLimiter<string> Own(Func<string, RateLimitPartition<string>> partition)
     {
         var limiter = PartitionedRateLimiter.Create(partition);

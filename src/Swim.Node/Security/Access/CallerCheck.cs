@@ -9,10 +9,13 @@ using Swim.Node.Trust;
 
 namespace Swim.Node.Security.Access;
 
-/// <summary>Finds out who makes a call, and whether its method is for such a caller.</summary>
+/// <summary>
+/// Authenticates the caller of an API method by its token or node certificate, and checks that the method's rule admits that kind of
+/// caller. The <c>AccessGate</c> uses it for every call.
+/// </summary>
 internal sealed class CallerCheck(NodeOptions options, StateLoop state, MembershipLoop membership, NodeTls tls)
 {
-    /// <summary>Where a browser keeps its token.</summary>
+    /// <summary>The name of the cookie in which a browser keeps its token.</summary>
     public const string Cookie = "__Host-swim";
 
     private const string Bearer = "Bearer ";
@@ -27,7 +30,7 @@ internal sealed class CallerCheck(NodeOptions options, StateLoop state, Membersh
         return call;
     }
 
-    /// <summary>Makes the call that of the token's bearer, or notes why not.</summary>
+    /// <summary>Sets the call's identity and grants from a token, or records why the token isn't valid.</summary>
     public void TakeToken(ApiCall call, string text)
     {
         var prefix = call.Rule.Audience == Audience.Joiners ? ClusterToken.Join : ClusterToken.User;
@@ -38,11 +41,11 @@ internal sealed class CallerCheck(NodeOptions options, StateLoop state, Membersh
         call.Grants = call.Doubt is null ? Grants.Of(token!.Grants) : Grants.None;
     }
 
-    /// <summary>True if what the caller has proved holds no longer.</summary>
+    /// <summary>Returns true if the caller's token or certificate has become invalid, such as by expiring or being revoked.</summary>
     public bool HasLapsed(ApiCall call) =>
         (call.Token is { } token ? WhyNot(token) : call.Peer is { } peer ? WhyNot(peer) : null) is not null;
 
-    /// <summary>Null if the caller may call the method.</summary>
+    /// <summary>Returns null if the caller may call the method. Otherwise, returns the reason for the denial.</summary>
     public static Denial? Judge(ApiCall call) => call.Rule.Audience switch
     {
         Audience.Probes => null,
@@ -73,7 +76,7 @@ internal sealed class CallerCheck(NodeOptions options, StateLoop state, Membersh
         _ => null,
     };
 
-    // The dates are judged in the handshake only, or calls would fail in the middle of a connection.
+    // A certificate's dates are checked only during the handshake. Otherwise, calls would start failing in the middle of a connection.
     private Denial? WhyNot(NodeProof proof)
     {
         if ((proof.Fault ?? (tls.Trust.Trusts(proof.Pin) ? null : "is signed with a key that was removed")) is { } fault)
@@ -81,14 +84,15 @@ internal sealed class CallerCheck(NodeOptions options, StateLoop state, Membersh
         return !NodeId.TryParse(proof.Node, out var node) || IsRemoved(node) ? Denial.Removed : null;
     }
 
-    // One that began anew while the cluster was open is a member like any other.
+    // A removed node that rejoined with fresh state while the cluster didn't require TLS is a normal member.
     private bool IsRemoved(NodeId node) => state.Removals.Any(
         removal => removal.Node == node && !(membership.Members.Members.GetValueOrDefault(node)?.Meta.StateSince > removal.Epoch));
 
     private static Denial Invalid(string? fault) => Denial.Unproven("TOKEN_INVALID",
         $"The token {fault ?? "is not signed with a key of this cluster: it is of another, was altered, or the keys were changed."}");
 
-    // Browsers send a host's cookie to all its ports, but only the HTTP routes look where a request comes from.
+    // The cookie isn't accepted for gRPC. Browsers send a host's cookie to all its ports, but only the HTTP routes check a request's
+    // origin.
     private static string? TokenIn(HttpRequest request) =>
         request.Headers.Authorization is [{ } header] && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
             ? header[Bearer.Length..].Trim() : HttpProtocol.IsHttp2(request.Protocol) ? null : request.Cookies[Cookie];

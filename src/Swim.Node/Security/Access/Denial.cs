@@ -7,7 +7,10 @@ using Swim.Node.Http;
 
 namespace Swim.Node.Security.Access;
 
-/// <summary>Why a call is not served, for whoever made it.</summary>
+/// <summary>
+/// The reason why a node with TLS rejects a call, such as a missing token or an exceeded rate limit. It can be thrown as an API error, or
+/// written directly as a gRPC or HTTP response.
+/// </summary>
 internal sealed record Denial(StatusCode Status, string Code, string Message)
 {
     public const string ForbiddenCode = "PERMISSION_DENIED";
@@ -33,7 +36,9 @@ internal sealed record Denial(StatusCode Status, string Code, string Message)
     public RpcException ToException() =>
         ApiErrors.Of(Status, Code, Message, Status is StatusCode.Unavailable or StatusCode.ResourceExhausted, RetryAfter);
 
-    /// <summary>In the caller's own protocol: a gRPC client takes any HTTP error for a broken server.</summary>
+    /// <summary>
+    /// Writes the denial in the caller's protocol, because a gRPC client treats any HTTP error status as a broken server.
+    /// </summary>
     public Task WriteAsync(HttpContext context)
     {
         if (context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) != true) return WriteHttpAsync(context);
@@ -46,10 +51,10 @@ internal sealed record Denial(StatusCode Status, string Code, string Message)
         return Task.CompletedTask;
     }
 
-    // No more than gRPC demands: some clients leave other escapes as they are.
+    // Percent-encodes only the bytes that gRPC requires, because some clients don't decode other escapes.
     private static string Escaped(byte unit) => unit is < 0x20 or > 0x7E or (byte)'%' ? $"%{unit:X2}" : $"{(char)unit}";
 
-    // 401 asks for a token, which nobody should send in the clear.
+    // A plaintext request gets 403 instead of 401. Status 401 asks for a token, which must never be sent in plaintext.
     private Task WriteHttpAsync(HttpContext context)
     {
         var problem = this == InTheClear ? Problem.Of(StatusCodes.Status403Forbidden, Code, Message) : Problem.Of(ToException());

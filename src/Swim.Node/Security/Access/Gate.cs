@@ -8,10 +8,14 @@ using Swim.Node.Observability;
 
 namespace Swim.Node.Security.Access;
 
-/// <summary>Every call to a node with TLS passes here before its body is read: who is it, may it, how often, and the audit trail.</summary>
+/// <summary>
+/// The single checkpoint that every call to a node with TLS passes before its body is read. It authenticates the caller, applies the rate
+/// limits, authorizes the method, and writes the audit trail. With <c>--tls offer</c>, it admits unauthenticated callers, and only records
+/// their addresses.
+/// </summary>
 internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck callers, NodeSecurity security, AuditTrail? audit)
 {
-    /// <summary>Of a request that anybody may send.</summary>
+    /// <summary>The body size limit for the routes that don't require a user's token.</summary>
     public const int OpenBodyBytesMax = 4_096;
 
     private const int NameLengthMax = 255;
@@ -20,13 +24,14 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
 
     public CallerCheck Callers => callers;
 
-    /// <summary>While TLS is only offered: the addresses that still come without a token or certificate.</summary>
+    /// <summary>The addresses that have recently called without a token or certificate, while TLS is only offered.</summary>
     public IReadOnlyList<string> Unproven => _unproven.All;
 
+    /// <summary>Checks a call that arrived on one of the node's ports, and passes it to <paramref name="next"/> if it is allowed.</summary>
     public async Task InvokeAsync(HttpContext http, MethodRule rule, RequestDelegate next)
     {
         var call = Callers.Identify(http, rule);
-        // The key is never given away for nothing.
+        // A request for the cluster key always needs a join token, even if TLS is only offered.
         var isGuarded = options.Tls == TlsMode.On || call.Rule.Audience == Audience.Joiners;
         using var turn = isGuarded && call.Token?.Id != security.OwnTokenId ? security.Limits.Enter(call) : null;
         if (isGuarded) call.Denied = turn is { IsAcquired: false } ? security.Limits.DenialOf(call) : CallerCheck.Judge(call);
@@ -38,7 +43,7 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         await ServeAsync(call, next).ConfigureAwait(false);
     }
 
-    /// <summary>For the routes of <c>MapSwim</c>: the application has authorized the call already.</summary>
+    /// <summary>Serves a call to a route of <c>MapSwim</c>. The application has already authorized the call.</summary>
     public Task InvokeHostedAsync(HttpContext http, MethodRule rule, RequestDelegate next)
     {
         var name = http.User.Identity?.Name ?? "application";
@@ -51,7 +56,9 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
-    /// <summary>For a call of the application's own client, which comes without a socket and counts as one with the node's token.</summary>
+    /// <summary>
+    /// Serves an in-process call from the application's own client, which is treated as a call with the application's token.
+    /// </summary>
     public Task InvokeOwnAsync(HttpContext http, MethodRule rule, RequestDelegate next)
     {
         var call = new ApiCall(http, rule);
@@ -61,7 +68,7 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
-    /// <summary>For a call that a web page or a batch makes, with the rights of the request for that.</summary>
+    /// <summary>Serves a call that a dashboard page or a batch makes, with the permissions of the request for that page or batch.</summary>
     public Task InvokeForAsync(ApiCall visitor, HttpContext http, MethodRule rule, RequestDelegate next)
     {
         var call = new ApiCall(http, rule)
@@ -75,7 +82,9 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
-    /// <summary>For an entry of a batch, which counts toward the token's rate as a call does. Null where it may go on.</summary>
+    /// <summary>
+    /// Counts an entry of a batch toward the token's rate limit, as if it were a call. Returns null if the entry may proceed.
+    /// </summary>
     public Denial? Spend(ApiCall call)
     {
         if (options.Tls != TlsMode.On || call.Token is not { } token || token.Id == security.OwnTokenId) return null;
@@ -85,14 +94,14 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return denial;
     }
 
-    /// <summary>For one message of a stream that goes on.</summary>
+    /// <summary>Counts and audits the denial of one part of a call that continues, such as a message of a stream.</summary>
     public void NoteRefusal(ApiCall call, Denial denial)
     {
         Count(denial);
         audit?.Refuse(call, denial);
     }
 
-    /// <summary>Every second.</summary>
+    /// <summary>Flushes the audit trail, and aborts the calls whose credentials are no longer valid. Call this every second.</summary>
     public void Tend()
     {
         audit?.Flush();
@@ -114,7 +123,7 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         var (hasBegun, hasEnded) = (call.Denied is null && call.Rule.IsAudited, false);
         call.Http.Response.OnStarting(End);
         await (call.Denied is { } denial ? RefuseAsync(call, denial) : next(call.Http)).ConfigureAwait(false);
-        // For a caller that has gone, no answer ever starts.
+        // If the caller has disconnected, the response never starts, so the callback above doesn't run.
         await End().ConfigureAwait(false);
 
         Task End()
@@ -126,7 +135,7 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         }
     }
 
-    // A node is judged by its connection, so it needs a new one to do better.
+    // A node authenticates when it connects, so its connection is closed to let it try again with a new certificate.
     private static Task RefuseAsync(ApiCall call, Denial denial)
     {
         if (call.Doubt is not null && call.Rule.Audience == Audience.Nodes)

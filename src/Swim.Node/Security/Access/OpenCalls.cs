@@ -1,15 +1,18 @@
 namespace Swim.Node.Security.Access;
 
-/// <summary>The calls under way, so that none outlives the token or the key that let it in.</summary>
+/// <summary>
+/// Tracks the calls in progress, so that a long call can be aborted when its token or certificate is no longer valid. This class is
+/// thread-safe.
+/// </summary>
 internal sealed class OpenCalls
 {
-    // The call that revokes its own token, or removes its key, should still be answered.
+    // A call survives this many failed checks, so that a call that revokes its own token, or removes its own key, still gets its response.
     private const int GraceLooks = 2;
 
-    // Under its own lock: the server gives the context of a call that has ended to the next one.
+    // A call is aborted only under this set's lock, because the server reuses the HttpContext of a finished call for the next one.
     private readonly HashSet<Entry> _calls = [];
 
-    /// <summary>Until the result is disposed.</summary>
+    /// <summary>Tracks a call until the result is disposed.</summary>
     public IDisposable Add(ApiCall call)
     {
         var entry = new Entry(this, call);
@@ -19,7 +22,9 @@ internal sealed class OpenCalls
 
     public void ForEach(Action<ApiCall> look) => Array.ForEach(Snapshot(), entry => look(entry.Call));
 
-    /// <summary>Breaks off the calls whose proof has lapsed, and counts them. A client that tries again is told why.</summary>
+    /// <summary>
+    /// Aborts the calls whose credentials have become invalid, and returns their number. A client that retries is told the reason.
+    /// </summary>
     public int EndLapsed(Func<ApiCall, bool> hasLapsed) =>
         Snapshot().Count(entry => entry.Call.Doubt is null && hasLapsed(entry.Call) && ++entry.Looks > GraceLooks && TryEnd(entry));
 

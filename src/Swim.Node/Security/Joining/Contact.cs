@@ -7,17 +7,20 @@ using Swim.Node.Configuration;
 
 namespace Swim.Node.Security.Joining;
 
-/// <summary>How to find a cluster.</summary>
-/// <param name="Cluster">Its name.</param>
-/// <param name="Addresses">gRPC addresses of some members, with commas; as many as a token holds.</param>
-/// <param name="Bind">The address of this machine from which it is reached.</param>
+/// <summary>
+/// The information that is needed to reach a cluster. A node saves it as JSON in its data directory, and it is embedded in the tokens that
+/// are created there.
+/// </summary>
+/// <param name="Cluster">The cluster's name.</param>
+/// <param name="Addresses">The comma-separated gRPC addresses of up to three members, as many as fit in a token.</param>
+/// <param name="Bind">The local address through which this machine reaches the cluster.</param>
 internal sealed record Contact(string Cluster, string Addresses, string Bind)
 {
     private const int AddressesMax = 3;
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
 
-    /// <summary>This node first.</summary>
+    /// <summary>Returns the contact information of a running node's cluster, with that node's address first.</summary>
     public static Contact Of(NodeOptions options, NodeId self, MembersSnapshot known, int grpcPort)
     {
         var members = known.Live.OrderBy(member => member.Id != self).Select(static one => one.Meta.GrpcAddress);
@@ -32,7 +35,7 @@ internal sealed record Contact(string Cluster, string Addresses, string Bind)
             ',', addresses.Distinct().Take(AddressesMax).TakeWhile(one => (room -= Encoding.UTF8.GetByteCount(one) + 1) >= 0));
     }
 
-    /// <summary>Null if there is no such file.</summary>
+    /// <summary>Reads a saved file. Returns null if the file doesn't exist.</summary>
     public static Contact? Read(string path)
     {
         try
@@ -47,7 +50,7 @@ internal sealed record Contact(string Cluster, string Addresses, string Bind)
 
     public string ToJson() => JsonSerializer.Serialize(this, Json) + "\n";
 
-    /// <summary>A token for this cluster, still to be signed.</summary>
+    /// <summary>Creates an unsigned token for this cluster.</summary>
     public ClusterToken NewToken(string prefix, DateTimeOffset expires) =>
         new(prefix, ClusterToken.NewId(), expires) { Cluster = Cluster, Addresses = Addresses };
 }

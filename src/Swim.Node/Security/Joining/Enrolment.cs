@@ -9,7 +9,10 @@ using Swim.Node.Sealing;
 
 namespace Swim.Node.Security.Joining;
 
-/// <summary>Gets a node its keys before it starts: from its files, from a member, or new ones for a new cluster.</summary>
+/// <summary>
+/// Obtains the cluster keys for a node with TLS before the node starts. It uses the existing keys, fetches a key from a member with a join
+/// token, or generates one for a new cluster.
+/// </summary>
 internal static class Enrolment
 {
     public const string ShutOut = "This node was removed from its cluster, and with --tls on it is not let in again. "
@@ -17,8 +20,8 @@ internal static class Enrolment
 
     private static readonly NodeOptions Defaults = new();
 
-    /// <summary>The options with mode, keys file, and what joining has told.</summary>
-    /// <exception cref="IOException">With the reason why the node cannot start.</exception>
+    /// <summary>Returns the options with the effective TLS mode, the keys file, and the settings that were learned by joining.</summary>
+    /// <exception cref="IOException">The node can't start. The message says why.</exception>
     public static async Task<NodeOptions> CompleteAsync(NodeOptions options, CancellationToken cancel)
     {
         var files = new SecurityFiles(options.DataDirectory);
@@ -37,7 +40,7 @@ internal static class Enrolment
         if (options.Join is null && Identity.KnowsOthers(disk)) throw new IOException(TlsOptions.WouldFound);
         var key = options.Join is null ? RandomNumberGenerator.GetBytes(EncryptionKey.SecretBytes)
             : await JoinAsync(options, files, cancel).ConfigureAwait(false);
-        // Last: with this file a node counts as joined.
+        // The keys file is written last, because its existence means that the node has joined.
         KeysFile.Write(files.Keys, KeyRing.Of(new EncryptionKey(key)));
     }
 
@@ -51,7 +54,7 @@ internal static class Enrolment
         return key;
     }
 
-    // What the operator says counts first.
+    // Explicitly configured options take precedence over the saved values.
     private static NodeOptions With(NodeOptions options, Contact joined) => options with
     {
         Cluster = options.Cluster == Defaults.Cluster ? joined.Cluster : options.Cluster,

@@ -9,14 +9,19 @@ using Swim.Node.Security.Access;
 
 namespace Swim.Node.Security.Joining;
 
-/// <summary>Fetches the cluster's key. The token is shown only to who has proved that it has the key already.</summary>
+/// <summary>
+/// Fetches the cluster key from a member with a join token. The token is sent only after the member has proved, in the TLS handshake, that
+/// it has that key.
+/// </summary>
 internal sealed class JoinClient(string text)
 {
     private readonly ClusterToken _token = ClusterToken.Read(text)!;
 
-    /// <summary>Asks the seeds, then the addresses in the token, each once.</summary>
-    /// <exception cref="IOException">With the reason of each, or with the first refusal.</exception>
-    /// <exception cref="JoinUnansweredException">A member may only be slow or not started, and the token still holds.</exception>
+    /// <summary>Tries each seed, and then each address in the token, once.</summary>
+    /// <exception cref="IOException">A member rejected the token, or every address failed. The message lists the reasons.</exception>
+    /// <exception cref="JoinUnansweredException">
+    /// No member responded, but one may only be slow or not started yet, and the token is still valid.
+    /// </exception>
     public async Task<(byte[] Key, Contact Contact)> FetchAsync(IEnumerable<HostPort> seeds, CancellationToken cancel)
     {
         var reasons = new List<string>();
@@ -44,11 +49,11 @@ internal sealed class JoinClient(string text)
     private static string TextOf(List<string> reasons) =>
         $"--join failed. {string.Join(' ', reasons.DefaultIfEmpty("The token names no member: give --seeds."))}";
 
-    // Every member would say the same.
+    // Every other member would reject the token for the same reason.
     private static bool IsRefusal(RpcException failure) =>
         failure.StatusCode is StatusCode.Unauthenticated or StatusCode.FailedPrecondition or StatusCode.PermissionDenied;
 
-    // Whoever shows a certificate of another cluster, or lacks the service, will do so again.
+    // A server that has another cluster's certificate, or doesn't have the join service, will fail the same way again.
     private static bool MayPass(RpcException failure) => failure.StatusCode != StatusCode.Unimplemented
         && failure.Status.DebugException?.InnerException is not HandshakeException { HasCertificate: true };
 

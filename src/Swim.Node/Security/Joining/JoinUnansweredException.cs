@@ -1,4 +1,7 @@
 namespace Swim.Node.Security.Joining;
 
-/// <summary>No member has given the key, and none has refused it: a later try with the same token may succeed.</summary>
+/// <summary>
+/// The exception that is thrown when no member has either provided the cluster key or rejected the join token. A later attempt with the
+/// same token may succeed.
+/// </summary>
 internal sealed class JoinUnansweredException(string message) : IOException(message);

@@ -4,14 +4,18 @@ using System.Text.Unicode;
 
 namespace Swim.Node.Workers.Http;
 
-/// <summary>Reads the body of a response as its headers describe it.</summary>
+/// <summary>
+/// Decodes the body of an HTTP response as text, according to its content type and charset, for <c>http:get</c> and <c>http:post</c>.
+/// </summary>
 internal static class BodyText
 {
-    /// <summary>True where the headers say that the body is text in UTF-8.</summary>
+    /// <summary>Returns true if the headers say that the body is UTF-8 text.</summary>
     public static bool IsUtf8(HttpContentHeaders headers) =>
         IsText(headers) && CharsetOf(headers).ToUpperInvariant() is "" or "UTF-8" or "UTF8" or "US-ASCII";
 
-    /// <summary>The text of a body in the charset that it declares, or of one in UTF-8 that has no type; else null.</summary>
+    /// <summary>
+    /// Decodes a text body in its declared charset, or a body without a content type as UTF-8. Returns null if the body isn't valid text.
+    /// </summary>
     public static string? Decode(HttpContentHeaders headers, byte[] body)
     {
         if (headers.ContentType is null)
@@ -23,12 +27,12 @@ internal static class BodyText
         }
         catch (Exception fault) when (fault is ArgumentException or NotSupportedException)
         {
-            // The charset is unknown, or the bytes are not in it.
+            // The charset is unknown, or the bytes aren't valid in it.
             return null;
         }
     }
 
-    // The provider is asked directly: to register it would change the application that this node is part of.
+    // The provider is used directly, because registering it would affect the application that hosts this node.
     private static Encoding EncodingOf(string charset, byte[] body)
     {
         var (encoder, decoder) = (EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
@@ -38,7 +42,7 @@ internal static class BodyText
 
     private static string CharsetOf(HttpContentHeaders headers) => headers.ContentType?.CharSet?.Trim('"') ?? "";
 
-    // A compressed body is never unpacked, so its bytes are no text whatever their type says.
+    // A compressed body is never decompressed, so it isn't text, whatever its content type says.
     private static bool IsPacked(HttpContentHeaders headers) => headers.NonValidated.TryGetValues("Content-Encoding", out var codings)
         && !codings.ToString().Equals("identity", StringComparison.OrdinalIgnoreCase);
 

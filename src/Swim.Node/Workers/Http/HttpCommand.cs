@@ -6,27 +6,30 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Workers.Http;
 
-/// <summary>One request as the arguments, or a redirect, ask for it.</summary>
+/// <summary>
+/// One validated request of the <c>http:get</c> or <c>http:post</c> tool. It is created from a task's arguments, or from a redirect of an
+/// earlier request.
+/// </summary>
 internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IReadOnlyList<KeyValuePair<string, string>> Headers, byte[]? Body, string BodyType)
 {
     public const int UrlCharsMax = 8_192;
     public const int HeadersMax = 64;
     public const int HeaderCharsMax = 8_192;
 
-    // They frame the message or belong to the connection; given by hand they could smuggle a second request.
+    // These headers frame the message or control the connection. A task that set them could smuggle a second request.
     private static readonly string[] Reserved = ["host", "content-length", "transfer-encoding", "connection", "keep-alive", "upgrade", "te", "trailer", "expect"];
 
     private const string IdempotencyKey = "Idempotency-Key";
 
-    // Many servers refuse whoever does not say who it is, GitHub's API among them.
+    // Many servers, including GitHub's API, reject requests without a User-Agent header.
     private static readonly string OwnUserAgent = $"swim/{typeof(HttpCommand).Assembly.GetName().Version!.ToString(3)}";
 
-    // Only what cannot be a secret goes along to another origin.
+    // Only headers that can't contain a secret are kept in a redirect to another origin.
     private static readonly string[] Harmless = ["accept", "accept-language", "content-type", "idempotency-key", "user-agent"];
 
     /// <summary>
-    /// Null when the arguments do not fit; the attempt fails for good. A POST carries <paramref name="idempotencyKey"/> unless the
-    /// arguments hold an Idempotency-Key of their own.
+    /// Validates a task's arguments. If they are invalid, returns null and provides a failure that isn't retried. A POST request carries
+    /// <paramref name="idempotencyKey"/>, unless the arguments have their own Idempotency-Key header.
     /// </summary>
     public static HttpCommand? Read(string tool, JsonObject arguments, string idempotencyKey, out ToolOutcome refusal)
     {
@@ -46,10 +49,10 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
         return new HttpCommand(tool, method, url, headers, body, type);
     }
 
-    /// <summary>True where the server can recognize a repeated request.</summary>
+    /// <summary>True if the request has an idempotency key, by which the server can recognize a repeat.</summary>
     public bool HasKey => Headers.Any(static header => Is(header, IdempotencyKey));
 
-    /// <summary>The request to send; a new one each time.</summary>
+    /// <summary>Creates a new request message to send.</summary>
     public HttpRequestMessage ToRequest()
     {
         var request = new HttpRequestMessage(Method, Url) { Version = HttpVersion.Version11, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
@@ -58,17 +61,17 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
         if (contentType is not null) request.Content?.Headers.TryAddWithoutValidation("Content-Type", contentType);
         foreach (var (name, value) in Headers)
             if (!request.Headers.TryAddWithoutValidation(name, value)) ContentOf(request).Headers.TryAddWithoutValidation(name, value);
-        // Without it a server may use any coding, and a body is never unpacked here.
+        // Without this header, a server may compress the body, and this tool never decompresses it.
         if (!Headers.Any(static header => Is(header, "Accept-Encoding"))) request.Headers.AcceptEncoding.Add(new("identity"));
         request.Headers.ConnectionClose = true;
         return request;
     }
 
     /// <summary>
-    /// The request that follows a redirect: 303, and 301 or 302 after POST, become GET without a body. To another origin only
-    /// harmless headers go along.
+    /// Returns the request that follows a redirect. Status 303, and 301 or 302 after a POST, change it to a GET without a body. Only
+    /// headers that can't contain a secret are sent to another origin.
     /// </summary>
-    /// <exception cref="HttpRefusedException">The place is null or no http address, or leads from https to http.</exception>
+    /// <exception cref="HttpRefusedException">The location is missing, isn't an HTTP address, or leads from HTTPS to HTTP.</exception>
     public HttpCommand Redirected(HttpStatusCode status, Uri? place)
     {
         if (place is null || !Uri.TryCreate(Url, place, out var next)) throw new HttpRefusedException($"a redirect of '{Url.Host}' leads to no address.");
@@ -82,7 +85,7 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
             : this with { Url = next, Headers = kept };
     }
 
-    // .NET keeps headers such as Content-Type and Expires with a body, if only an empty one.
+    // .NET stores headers such as Content-Type and Expires on the content, so the request needs a body, even if it is empty.
     private static HttpContent ContentOf(HttpRequestMessage request) => request.Content ??= new ByteArrayContent([]);
 
     private static bool Is(KeyValuePair<string, string> header, string name) => header.Key.Equals(name, StringComparison.OrdinalIgnoreCase);

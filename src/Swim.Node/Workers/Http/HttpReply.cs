@@ -8,14 +8,14 @@ using Swim.Node.Transport;
 
 namespace Swim.Node.Workers.Http;
 
-/// <summary>Turns a response into the outcome of an attempt.</summary>
+/// <summary>Converts the HTTP response of <c>http:get</c> or <c>http:post</c> to the result or failure of the attempt.</summary>
 internal static class HttpReply
 {
     private const int ShownBytes = 1_024;
 
     /// <summary>
-    /// Reads as much of the body as is allowed; a status of 400 or more is a failure. <paramref name="isRepeat"/> is true where an
-    /// earlier attempt may have sent the same idempotency key.
+    /// Reads the body, up to its size limit. A status of 400 or more is a failure. <paramref name="isRepeat"/> is true if an earlier
+    /// attempt may have sent the same idempotency key.
     /// </summary>
     public static async Task<ToolOutcome> ReadAsync(
         string tool, HttpResponseMessage response, bool isRepeat, CancellationToken cancellation)
@@ -29,7 +29,7 @@ internal static class HttpReply
         var result = new JsonObject { ["status"] = (int)response.StatusCode, ["headers"] = headers };
         if (!BodyText.IsUtf8(response.Content.Headers)) return InBase64(result, body, BodyText.Decode(response.Content.Headers, body));
         if (Utf8.IsValid(body)) result["body"] = Encoding.UTF8.GetString(body);
-        // Said to be text, and none that can be read: who refers to the body is told so.
+        // The body claims to be UTF-8 but isn't. It gets a different name, so that a task that refers to `body` gets an error.
         else result["body_base64"] = Convert.ToBase64String(body);
         return WithJson(ToolOutcome.Succeeded(result), body);
     }
@@ -44,11 +44,11 @@ internal static class HttpReply
         return With(outcome, "body_text", text);
     }
 
-    // Whatever the Content-Type says: many servers send JSON as plain text.
+    // The body is parsed as JSON regardless of its Content-Type, because many servers send JSON as plain text.
     private static ToolOutcome WithJson(ToolOutcome outcome, byte[] body) =>
         CanonicalJson.TryRead(body, out var json) ? With(outcome, "json", json) : outcome;
 
-    // The member is left out where the output would be too large or deep with it.
+    // Adds a property to the result, unless that would make the result too large or too deeply nested.
     private static ToolOutcome With(ToolOutcome outcome, string name, JsonNode? value)
     {
         if (outcome.Output?.DeepClone() is not JsonObject result) return outcome;
@@ -67,7 +67,7 @@ internal static class HttpReply
         var said = start.Length == 0 ? "." : $": {start}";
         var message = string.Create(CultureInfo.InvariantCulture, $"{tool}: the answer was {status} {response.ReasonPhrase}{said}");
         var pause = RetryAfter.Of(response);
-        // With 409 a server says that the request of an earlier attempt, which had the same key, is still in progress.
+        // After a repeated key, status 409 means that the request of an earlier attempt is still in progress.
         var retryable = status is 408 or 425 or 429 or >= 500 || (status == 409 && isRepeat) || pause is not null;
         return ToolOutcome.Failed(HttpTool.Status, message, retryable, pause ?? default);
     }
@@ -80,7 +80,8 @@ internal static class HttpReply
         return (buffer[..Math.Min(length, bytesMax)], length <= bytesMax);
     }
 
-    // By lower-case name, several values joined as HTTP says. Cookies cannot be joined, since their dates hold commas: several are a list.
+    // Header names are in lowercase, and multiple values are joined with commas. Multiple cookies become an array instead, because their
+    // dates contain commas.
     private static JsonObject HeadersOf(HttpResponseMessage response)
     {
         var headers = new SortedDictionary<string, JsonNode>(StringComparer.Ordinal);

@@ -4,21 +4,22 @@ using Swim.Client;
 namespace Swim.Node.Workers.Http;
 
 /// <summary>
-/// Sends one request and follows nothing: no redirects, no cookies, no proxy, no credentials of this machine. A name is resolved once,
-/// and the connection goes to an address that was looked at, so that a second answer of the name server cannot lead elsewhere.
+/// Sends a single HTTP request for the HTTP tools, without redirects, cookies, a proxy or this machine's credentials. It resolves the host
+/// name once, and connects only to addresses that it has checked, so that a second DNS response can't redirect the connection (DNS
+/// rebinding).
 /// </summary>
 internal sealed class HttpSender : IDisposable
 {
     private const int ResponseHeadersKib = 16;
 
-    // For each address of a name but the last, which has what the task's timeout leaves.
+    // The connection timeout for each address of a host except the last, which gets the rest of the task's timeout.
     private static readonly TimeSpan AddressShare = TimeSpan.FromSeconds(5);
     private readonly HttpAccess _access;
     private readonly Func<string, CancellationToken, Task<IPAddress[]>> _resolve;
     private readonly HttpMessageInvoker _invoker;
 
-    /// <param name="access">Where it may connect.</param>
-    /// <param name="resolve">The addresses of a name.</param>
+    /// <param name="access">The rule that decides which addresses are allowed.</param>
+    /// <param name="resolve">Resolves a host name to its addresses.</param>
     public HttpSender(HttpAccess access, Func<string, CancellationToken, Task<IPAddress[]>> resolve)
     {
         (_access, _resolve) = (access, resolve);
@@ -30,15 +31,18 @@ internal sealed class HttpSender : IDisposable
             ActivityHeadersPropagator = null,
             MaxResponseHeadersLength = ResponseHeadersKib,
             MaxResponseDrainSize = 0,
-            // A server may close a kept connection at any time, and only sending the request again would make up for that.
+            // Connections aren't reused. A server may close an idle connection at any time, and the only remedy would be to send the
+            // request again.
             PooledConnectionLifetime = TimeSpan.Zero,
             PlaintextStreamFilter = static (context, _) => new(new SingleRequestStream(context.PlaintextStream)),
             ConnectCallback = ConnectAsync,
         });
     }
 
-    /// <summary>The response when its headers are there; the body is still to be read.</summary>
-    /// <exception cref="HttpRequestException">No connection or no response; the cause may be a <see cref="HttpRefusedException"/>.</exception>
+    /// <summary>Returns the response as soon as its headers have arrived. The caller reads the body.</summary>
+    /// <exception cref="HttpRequestException">
+    /// The connection failed, or there was no response. The cause may be an <see cref="HttpRefusedException"/>.
+    /// </exception>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation) => _invoker.SendAsync(request, cancellation);
 
     public void Dispose() => _invoker.Dispose();
@@ -47,7 +51,7 @@ internal sealed class HttpSender : IDisposable
     {
         var (host, port) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port);
         var found = IPAddress.TryParse(host, out var literal) ? [literal] : await _resolve(host, cancellation).ConfigureAwait(false);
-        // Which addresses were found stays here: an author of workflows is not told what names mean inside this network.
+        // The error doesn't include the resolved addresses, so that workflow authors can't learn how names resolve inside this network.
         var addresses = found.Where(_access.IsAllowed).ToArray();
         if (addresses.Length == 0)
             throw new HttpRefusedException($"this node must not connect to '{host}'. Use a public address, or {_access.Advice}.");

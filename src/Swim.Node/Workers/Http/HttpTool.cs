@@ -7,46 +7,48 @@ using Swim.Node.Transport;
 namespace Swim.Node.Workers.Http;
 
 /// <summary>
-/// Runs <c>http:get</c> and <c>http:post {url, headers?, body?}</c> and answers <c>{status, headers, body}</c>. Where it may connect
-/// <see cref="HttpAccess"/> says, for the first request and for each redirect. A POST carries the task's idempotency key. The
-/// attempt's timeout covers all of it.
+/// Runs the built-in tools <c>http:get</c> and <c>http:post {url, headers?, body?}</c>, whose result is <c>{status, headers, body}</c>.
+/// <see cref="HttpAccess"/> checks the address of the first request and of each redirect. A POST carries the task's idempotency key. The
+/// attempt's timeout covers the whole exchange.
 /// </summary>
 internal sealed class HttpTool(HttpAccess access, Func<string, CancellationToken, Task<IPAddress[]>> resolve) : IDisposable
 {
-    /// <summary>Bytes of a body; more fails the attempt.</summary>
+    /// <summary>The maximum size of a response body. A larger body fails the attempt.</summary>
     public const int BodyBytesMax = 1024 * 1024;
 
-    /// <summary>Headers of a response; more fail the attempt.</summary>
+    /// <summary>The maximum number of response headers. More headers fail the attempt.</summary>
     public const int ResponseHeadersMax = 100;
 
-    /// <summary>Redirects that are followed.</summary>
+    /// <summary>The maximum number of redirects that are followed.</summary>
     public const int RedirectsMax = 5;
 
-    /// <summary>The answer had a status of 400 or more.</summary>
+    /// <summary>The error code for a response with a status of 400 or more.</summary>
     public const string Status = "HTTP_STATUS";
 
-    /// <summary>The address, or one that a redirect leads to, is not allowed.</summary>
+    /// <summary>The error code for an address, or a redirect's address, that isn't allowed.</summary>
     public const string AddressRefused = "HTTP_ADDRESS_REFUSED";
 
-    /// <summary>No connection, or it broke.</summary>
+    /// <summary>The error code for a connection that failed or broke.</summary>
     public const string Unreachable = "HTTP_UNREACHABLE";
 
-    /// <summary>Body or headers exceed their limits.</summary>
+    /// <summary>The error code for a response whose body or headers exceed their limits.</summary>
     public const string ResponseTooLarge = "HTTP_RESPONSE_TOO_LARGE";
 
-    /// <summary>More than <see cref="RedirectsMax"/> redirects.</summary>
+    /// <summary>The error code for more than <see cref="RedirectsMax"/> redirects.</summary>
     public const string TooManyRedirects = "HTTP_TOO_MANY_REDIRECTS";
 
     private readonly HttpSender _sender = new(access, resolve);
 
-    /// <summary>One that asks the machine's resolver for the addresses of names.</summary>
+    /// <summary>Creates a tool that resolves host names with the machine's DNS resolver.</summary>
     public HttpTool(HttpAccess access)
         : this(access, Dns.GetHostAddressesAsync)
     {
     }
 
-    /// <summary>Runs the request to its end. <paramref name="attempt"/> counts the task's attempts from 1.</summary>
-    /// <exception cref="OperationCanceledException">Cancelled; the connection is closed.</exception>
+    /// <summary>
+    /// Sends the request and reads the response. <paramref name="attempt"/> is the number of the task's attempt, starting at 1.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The attempt was cancelled, and the connection has been closed.</exception>
     public async Task<ToolOutcome> RunAsync(
         string tool, JsonObject arguments, string idempotencyKey, int attempt, CancellationToken cancellation)
     {

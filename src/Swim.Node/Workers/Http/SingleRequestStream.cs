@@ -3,8 +3,9 @@ using Swim.Node.Transport;
 namespace Swim.Node.Workers.Http;
 
 /// <summary>
-/// The connection of one request. Where a server closes it without an answer, .NET sends a request that has no body up to three more
-/// times, though the server may have acted on each. It does not do so after an exception, so that end becomes one.
+/// Wraps the connection of one HTTP request to prevent automatic retries. If a server closes the connection without responding, .NET
+/// resends a request that has no body up to three more times, although the server may have acted on each. It doesn't retry after an
+/// exception, so this stream throws one in that case.
 /// </summary>
 internal sealed class SingleRequestStream(Stream inner) : WatchedStream(inner)
 {
