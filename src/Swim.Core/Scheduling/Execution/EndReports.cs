@@ -7,7 +7,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution;
 
-/// <summary>Resends each attempt's outcome until an owner has it on disk, and then remembers for a while that it finished.</summary>
+/// <summary>
+/// The executor's queue of attempt outcomes. It resends each outcome, with backoff, until an owner has it on disk. It then remembers the
+/// attempt for a while, so that a delayed dispatch doesn't start it again.
+/// </summary>
 internal sealed class EndReports
 {
     // About five minutes of retries.
@@ -26,10 +29,10 @@ internal sealed class EndReports
 
     public bool Has(AttemptId attempt) => _ended.ContainsKey(attempt);
 
-    /// <summary>True for an attempt that must not begin again.</summary>
+    /// <summary>Returns true for an attempt that must not start again.</summary>
     public bool IsDone(AttemptId attempt) => _done.Contains(attempt);
 
-    /// <summary>Reports the end of a built-in tool, first to the planner that dispatched it.</summary>
+    /// <summary>Reports the outcome of a built-in tool, first to the planner that dispatched it.</summary>
     public void Add(ExecutorCall call, AttemptEnded end, NodeId planner)
     {
         while (_ended.Count - _fromWorkers.Count >= SchedulerCore.UnackedMax) Withdraw(_ended.Keys.First(id => !_fromWorkers.Contains(id)));
@@ -97,7 +100,7 @@ internal sealed class EndReports
         ended.Tries++;
     }
 
-    // To whoever dispatched it first, then to each acting owner in turn: any of them may commit it.
+    // The outcome goes to the dispatching planner first, and then to each acting owner in turn, because any of them may commit it.
     private static NodeId NextOwner(Placement placement, Ended ended)
     {
         var owners = placement.ActingOwners(Buckets.BucketOf(ended.End.Attempt.Workflow.Place));

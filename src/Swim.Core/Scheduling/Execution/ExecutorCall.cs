@@ -8,19 +8,21 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution;
 
-/// <summary>One input of the scheduling core: when it came, who is there, and where outputs go.</summary>
+/// <summary>
+/// The context in which <c>SchedulerCore</c> handles one input: the current time, the view of the cluster, and the outbox for its actions.
+/// </summary>
 internal readonly record struct ExecutorCall(Now Now, Placement Placement, Outbox Outbox)
 {
-    /// <summary>The groups whose slots are granted at the end of the turn; null where that is done at once.</summary>
+    /// <summary>The slot groups whose credits are granted at the end of the turn, or null if credits are granted immediately.</summary>
     public List<SlotGroup>? Ungranted { get; init; }
 
-    /// <summary>Sends a message; nothing where there is nobody to send it to.</summary>
+    /// <summary>Sends a message. Does nothing if the recipient is <c>NodeId.None</c>.</summary>
     public void Send(NodeId to, PeerMessage message)
     {
         if (to != NodeId.None) Outbox.Add(new SendToPeer(to, message));
     }
 
-    /// <summary>Sends the grants of a group's slots, each as its planner reads it.</summary>
+    /// <summary>Sends the credit grants of a slot group, without the fields that a planner's version can't read.</summary>
     public void Grant(IEnumerable<(NodeId Planner, CreditGrant Grant)> grants, long group = 0)
     {
         foreach (var (planner, grant) in grants)
@@ -30,6 +32,8 @@ internal readonly record struct ExecutorCall(Now Now, Placement Placement, Outbo
         }
     }
 
-    /// <summary>The first active owner that knows of workers and logs, or none.</summary>
+    /// <summary>
+    /// Returns the first acting owner of the attempt's workflow whose version supports workers and logs, or <c>NodeId.None</c>.
+    /// </summary>
     public NodeId PlannerOf(AttemptId attempt) => Placement.PlannerOf(Buckets.BucketOf(attempt.Workflow.Place), WorkerTool.Level);
 }

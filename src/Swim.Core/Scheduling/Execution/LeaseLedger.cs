@@ -5,28 +5,29 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// An executor's account of the leases on which its attempts run, by its monotonic clock: what is not extended in time has to be stopped.
-/// Also which attempts it gave back unstarted, and so never begins.
+/// Tracks the leases of an executor's attempts with <c>consistency: majority</c>, by the monotonic clock. An attempt whose lease isn't
+/// renewed in time must be stopped, because another attempt may then start. It also remembers the attempts that were handed back unstarted,
+/// which must never start here later.
 /// </summary>
 internal sealed class LeaseLedger
 {
-    /// <summary>Attempts given back that are remembered; older ones nobody asks for any more.</summary>
+    /// <summary>The number of handed-back attempts that are remembered. Older ones are no longer dispatched.</summary>
     public const int TurnedAwayMax = 4_096;
 
-    // Whatever a planner says: a clock that is far off must not make a lease endless.
+    // A lease is capped whatever the planner sends, so that a wrong clock can't make it endless.
     private static readonly TimeSpan LeaseMax = TimeSpan.FromMinutes(1);
 
     private readonly SortedDictionary<AttemptId, long> _untilTicks = [];
     private readonly HashSet<AttemptId> _turnedAway = [];
     private readonly Queue<AttemptId> _turnedAwayOrder = new();
 
-    /// <summary>When the next lease ends; null when there is none.</summary>
+    /// <summary>The time at which the next lease expires, or null if there is none.</summary>
     public long? NextTicks => _untilTicks.Count == 0 ? null : _untilTicks.Values.Min();
 
-    /// <summary>An attempt begins under a lease.</summary>
+    /// <summary>Records the lease under which an attempt starts.</summary>
     public void Begin(Now now, AttemptId attempt, long untilUnixMs) => _untilTicks[attempt] = TicksOf(now, untilUnixMs);
 
-    /// <summary>Leases were won anew; those of attempts that do not run, or were stopped, are ignored.</summary>
+    /// <summary>Extends renewed leases. Attempts that aren't running, or whose lease has already expired, are ignored.</summary>
     public void Extend(Now now, LeaseExtended extended)
     {
         var until = TicksOf(now, extended.UntilUnixMs);
@@ -36,10 +37,10 @@ internal sealed class LeaseLedger
         }
     }
 
-    /// <summary>The attempt has ended.</summary>
+    /// <summary>Removes the lease of an attempt that has finished.</summary>
     public void Remove(AttemptId attempt) => _untilTicks.Remove(attempt);
 
-    /// <summary>Takes out the attempts whose lease is over: they have to be stopped.</summary>
+    /// <summary>Removes and returns the attempts whose lease has expired. The caller must stop them.</summary>
     public List<AttemptId> TakeExpired(Now now)
     {
         var expired = _untilTicks.Where(lease => lease.Value <= now.Ticks).Select(static lease => lease.Key).ToList();
@@ -47,7 +48,7 @@ internal sealed class LeaseLedger
         return expired;
     }
 
-    /// <summary>The attempt goes back unstarted.</summary>
+    /// <summary>Records that an attempt was handed back without being started.</summary>
     public void TurnAway(AttemptId attempt)
     {
         if (!_turnedAway.Add(attempt)) return;
@@ -55,7 +56,7 @@ internal sealed class LeaseLedger
         if (_turnedAwayOrder.Count > TurnedAwayMax) _turnedAway.Remove(_turnedAwayOrder.Dequeue());
     }
 
-    /// <summary>True when the attempt went back unstarted.</summary>
+    /// <summary>Returns true if the attempt was handed back without being started.</summary>
     public bool IsTurnedAway(AttemptId attempt) => _turnedAway.Contains(attempt);
 
     private static long TicksOf(Now now, long untilUnixMs)

@@ -4,13 +4,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Execution;
 
-/// <summary>The notes of the running attempts that have logged or saved something.</summary>
+/// <summary>
+/// Holds a <c>NoteBuffer</c> for each attempt that is running on this node and has written notes, which are log entries and checkpoints.
+/// </summary>
 internal sealed class NoteBook
 {
     private readonly SortedDictionary<AttemptId, NoteBuffer> _buffers = [];
     private ulong _opened;
 
-    /// <summary>Where a running attempt's notes go.</summary>
+    /// <summary>Returns the buffer for a running attempt, and creates it on first use.</summary>
     public NoteBuffer Of(ExecutorCall call, AttemptId attempt)
     {
         if (_buffers.TryGetValue(attempt, out var buffer)) return buffer;
@@ -18,7 +20,7 @@ internal sealed class NoteBook
         return _buffers[attempt] = new NoteBuffer(attempt, source, call.Now);
     }
 
-    /// <summary>The attempt has ended: gives its notes, if it has any.</summary>
+    /// <summary>Removes and returns the buffer of a finished attempt, or returns null if it has none.</summary>
     public NoteBuffer? Take(AttemptId attempt) => _buffers.Remove(attempt, out var buffer) ? buffer : null;
 
     public void OnAck(AttemptNotesAck ack) => _buffers.GetValueOrDefault(ack.Attempt)?.OnAck(ack);

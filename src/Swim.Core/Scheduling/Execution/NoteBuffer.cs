@@ -5,7 +5,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Execution;
 
-/// <summary>What one attempt has logged and saved on this node, until an owner has stored it. Of a long log the end is kept.</summary>
+/// <summary>
+/// Buffers one attempt's log entries and latest checkpoint on its executor, and resends them to the planner until an owner has stored them.
+/// If the log grows too long, its oldest entries are dropped.
+/// </summary>
 internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now begun)
 {
     private static readonly TimeSpan LogPeriod = TimeSpan.FromMilliseconds(500);
@@ -22,13 +25,13 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now begun)
     private long _checkpointDue;
     private long _sentTicks;
 
-    // An attempt that is shorter costs no message and no write beside those of its end.
+    // The first send is delayed, so that a short attempt needs no message or write apart from its outcome.
     private long _due = begun.After(LogPeriod / 2);
 
-    /// <summary>True once something was sent while the attempt ran.</summary>
+    /// <summary>True once notes have been sent while the attempt was running.</summary>
     public bool WasSent { get; private set; }
 
-    /// <summary>All that is not known to be stored; null for nothing.</summary>
+    /// <summary>The notes that aren't known to be stored, or null if there are none.</summary>
     public AttemptNotes? Rest => Notes(withLog: true, withCheckpoint: true);
 
     public void Log(Now now, string level, string text)
@@ -42,7 +45,7 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now begun)
 
     public void Checkpoint(ReadOnlyMemory<byte> json) => (_checkpoint, _version) = (json, _version + 1);
 
-    /// <summary>Sends what is due.</summary>
+    /// <summary>Sends the buffered notes if a send is due.</summary>
     public void Tend(ExecutorCall call)
     {
         if (call.Now.Ticks < _due || Notes(!_isLogFull, call.Now.Ticks >= _checkpointDue) is not { } notes) return;

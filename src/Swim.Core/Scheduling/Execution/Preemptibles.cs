@@ -4,19 +4,22 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Execution;
 
-/// <summary>The attempts in some slots that may be stopped for a task of a higher priority.</summary>
+/// <summary>
+/// The running attempts in a set of slots that can be stopped for a task with a higher priority. It chooses the attempt to preempt: the
+/// youngest one with the lowest priority.
+/// </summary>
 internal sealed class Preemptibles
 {
-    // Tokens are times: the youngest attempt is the last, and loses the least work.
+    // Tokens are timestamps, so the youngest attempt comes last. Stopping that one loses the least work.
     private readonly SortedList<Priority, SortedSet<(ulong Token, AttemptId Id)>> _running = [];
     private readonly Dictionary<AttemptId, Priority> _priorities = [];
     private readonly HashSet<AttemptId> _stopping = [];
 
-    /// <summary>Those of the lowest priority.</summary>
+    /// <summary>The lowest running priority and its number of attempts, as reported to planners.</summary>
     public SlotLoad Load =>
         new(0, _running.Keys.LastOrDefault(), _running.Values.LastOrDefault()?.Count ?? 0, IsPreempting: _stopping.Count > 0);
 
-    /// <summary>An attempt has begun.</summary>
+    /// <summary>Adds an attempt that has started, if it is preemptible.</summary>
     public void Add(Dispatch dispatch)
     {
         if (dispatch.Preemptible is not { } priority || !_priorities.TryAdd(dispatch.Attempt, priority)) return;
@@ -24,7 +27,7 @@ internal sealed class Preemptibles
         attempts.Add((dispatch.Attempt.Token, dispatch.Attempt));
     }
 
-    /// <summary>An attempt has ended; true where it was preempted.</summary>
+    /// <summary>Removes an attempt that has finished. Returns true if it was preempted.</summary>
     public bool Remove(AttemptId attempt)
     {
         if (!_priorities.Remove(attempt, out var priority)) return _stopping.Remove(attempt);
@@ -33,7 +36,10 @@ internal sealed class Preemptibles
         return false;
     }
 
-    /// <summary>Takes out the one to stop for a task of that priority; null where there is none.</summary>
+    /// <summary>
+    /// Chooses an attempt to stop for a task with the given priority, and marks it as stopping. Returns null if no attempt has a lower
+    /// priority.
+    /// </summary>
     public AttemptId? TakeBelow(Priority priority)
     {
         if (!Load.YieldsTo(priority)) return null;

@@ -9,21 +9,46 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// The executing side of a node: grants slots as credits, starts what planners dispatch, shows what runs in heartbeats, and keeps
-/// each end until an owner has it on disk. It writes no state; a crash loses only attempts, which planners run again.
+/// The executor: the side of a node that runs tasks. It grants its free slots to planners as credits, starts the attempts that they
+/// dispatch, sends heartbeats, and resends each outcome until an owner has it on disk. It stores nothing, so a crash loses only the running
+/// attempts, which planners retry.
 /// </summary>
+/// <remarks>
+/// This is a state machine without I/O: each method takes an input, and adds the host's actions to an outbox. An attempt goes through these
+/// steps:
+/// <list type="number">
+/// <item>A planner's <c>CreditDemand</c> arrives in <c>OnMessage</c>. <c>SlotLedger</c> grants it free slots, of the node itself or of a
+/// group of workers.</item>
+/// <item>The planner spends a credit on a <c>Dispatch</c>. For an attempt that is already known, the executor repeats its heartbeat or
+/// unacknowledged outcome.</item>
+/// <item>Otherwise, the attempt starts: a built-in tool through <c>StartTask</c>, and a handler through <c>WorkerTable.TryAssign</c>. If no
+/// slot is free, the node is draining or the lease has expired, the executor replies with <c>AttemptHandedBack</c>.</item>
+/// <item>While the attempt runs, <c>OnTimer</c> sends a heartbeat to the current planner every second, and forwards logs and checkpoints. A
+/// stop request, a preemption, a timeout or an expired lease stops the attempt.</item>
+/// <item>The outcome arrives in <c>OnTaskFinished</c> or <c>OnWorker</c>, and the slot can be granted again.</item>
+/// <item><c>OutcomeReporter</c> resends the outcome until <c>AttemptEndedAck</c> arrives. Only then may a worker discard its result.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>No more attempts are started than there are slots, whatever credits the planners believe they have.</item>
+/// <item>A repeated dispatch doesn't start an attempt that is running, recently finished or was handed back.</item>
+/// <item>A dispatch for another epoch of this node never starts an attempt, because an earlier process may already have started it.</item>
+/// </list>
+/// </remarks>
 public sealed class SchedulerCore
 {
-    /// <summary>Attempts remembered as done, so that a late dispatch of one is not run again.</summary>
+    /// <summary>The number of finished attempts that are remembered, so that a delayed dispatch doesn't run one again.</summary>
     public const int RememberedMax = 4_096;
 
-    /// <summary>Ends kept for owners that do not answer; beyond it the oldest is dropped and its task runs again.</summary>
+    /// <summary>
+    /// The maximum number of unacknowledged outcomes of built-in tools. Beyond it, the oldest is dropped, and its task runs again.
+    /// </summary>
     public const int UnackedMax = 10_000;
 
-    /// <summary>Timers of this kind and above are its own; those below belong to the state core.</summary>
+    /// <summary>Timer kinds from this value upward belong to this class. Lower kinds belong to the state core.</summary>
     public const int TimersFrom = 100;
 
-    /// <summary>Due when progress may be told again.</summary>
+    /// <summary>The kind of the timer that is due when progress may be reported again.</summary>
     internal const int ProgressTimer = TimersFrom + 2;
 
     private const string ProgramFailed = "SHELL_EXIT";
@@ -32,6 +57,7 @@ public sealed class SchedulerCore
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan HeartbeatPeriod = WorkerTiming.PingPeriod;
 
+    // The running attempts of built-in tools, each with the planner that dispatched it. Attempts on workers are in _workers.
     private readonly SortedDictionary<AttemptId, NodeId> _running = [];
     private readonly HashSet<AttemptId> _mayBeSignalled = [];
     private readonly EndReports _ended = new();
@@ -45,40 +71,40 @@ public sealed class SchedulerCore
     private long _heartbeatDue;
     private long _leaseTimerTicks = long.MaxValue;
 
-    /// <summary>A node that runs so many tasks of the built-in tools at once. Workers bring their own slots.</summary>
+    /// <summary>Creates an executor that runs the given number of built-in tools at once. Workers bring their own slots.</summary>
     public SchedulerCore(int slots) => (_ledger, _workers) = (new SlotLedger(slots), new WorkerTable(_ended, _notes));
 
-    /// <summary>True where a worker that fails again and again gets no tasks for a while. Default false.</summary>
+    /// <summary>True if a worker that fails repeatedly gets no tasks for a while. The default is false.</summary>
     public bool HasWorkerBreakers { get => _workers.Groups.HasBreakers; init => _workers.Groups.HasBreakers = value; }
 
-    /// <summary>How many tasks of the built-in tools may run at once.</summary>
+    /// <summary>The number of built-in tools that may run at once.</summary>
     public int Slots => _ledger.Slots;
 
-    /// <summary>How many run now.</summary>
+    /// <summary>The number of built-in tools that are running.</summary>
     public int Running => _running.Count;
 
-    /// <summary>How many attempts the workers of this node have.</summary>
+    /// <summary>The number of attempts that this node's workers have, including finished ones whose outcome isn't stored yet.</summary>
     public int WorkerAttempts => _workers.Attempts.Count;
 
-    /// <summary>The workers of this node as they are now.</summary>
+    /// <summary>A snapshot of this node's worker groups.</summary>
     public IReadOnlyList<WorkerGroup> WorkerGroups => _workers.Groups.Describe();
 
-    /// <summary>How the worker with that ID is doing.</summary>
+    /// <summary>Returns the health and load of the worker with the given ID.</summary>
     public Pools.Elastic.WorkerLoad LoadOf(string worker) => _workers.Find(worker)?.Load ?? default;
 
-    /// <summary>True when nothing runs and an owner has each end on its disk.</summary>
+    /// <summary>True if nothing is running and every outcome is on an owner's disk.</summary>
     public bool IsIdle => _running.Count == 0 && WorkerAttempts == 0 && _ended.Count == 0;
 
-    /// <summary>Free slots that are granted to planners.</summary>
+    /// <summary>The number of the node's own free slots that are granted to planners as credits.</summary>
     public long Granted => _ledger.Outstanding;
 
-    /// <summary>True where free slots are granted only by <see cref="EndTurn"/>, once for all inputs before it.</summary>
+    /// <summary>True if free slots are granted only by <see cref="EndTurn"/>, once for all inputs of the turn.</summary>
     internal bool SavesGrants { get; set; }
 
-    /// <summary>True while <see cref="EndTurn"/> may have something to say.</summary>
+    /// <summary>True while <see cref="EndTurn"/> may have grants to send.</summary>
     internal bool OwesGrants => _isUngranted || _ungranted.Count > 0;
 
-    /// <summary>Grants the slots that the inputs since the last call have freed or asked for.</summary>
+    /// <summary>Grants the slots that were freed or requested since the last call.</summary>
     internal void EndTurn(Outbox outbox)
     {
         var call = new ExecutorCall(default, _placement!, outbox);
@@ -88,10 +114,10 @@ public sealed class SchedulerCore
         _isUngranted = false;
     }
 
-    /// <summary>Begins.</summary>
+    /// <summary>Starts the periodic timer.</summary>
     public void Start(Now now, Outbox outbox) => outbox.SetTimer(new NodeTimer(TickTimer, 0, 0), now.After(TickPeriod));
 
-    /// <summary>The members changed.</summary>
+    /// <summary>Applies a change of the member list, and frees the credits of planners that are gone.</summary>
     public void OnPlacement(Now now, Placement placement, Outbox outbox)
     {
         _placement = placement;
@@ -100,12 +126,12 @@ public sealed class SchedulerCore
         TellGrants(outbox);
     }
 
-    /// <summary>True while no dispatched attempt is begun.</summary>
+    /// <summary>True while the executor starts no new attempts.</summary>
     public bool IsDraining => _ledger.IsClosed;
 
     /// <summary>
-    /// Begins no attempt from now on, or begins attempts again. What runs goes on; what is dispatched goes back unstarted, and all
-    /// credits are recalled. Lost with a restart.
+    /// Starts or ends draining. While the executor is draining, running attempts continue, new dispatches are handed back, and all credits
+    /// are recalled. The setting doesn't survive a restart.
     /// </summary>
     public void Drain(bool isDraining, Outbox outbox)
     {
@@ -116,11 +142,12 @@ public sealed class SchedulerCore
     }
 
     /// <summary>
-    /// The node was told to stop. The signal may have reached its programs too, so one that runs now and exits with an error was interrupted.
+    /// Records that the node was told to stop. The signal may have reached its programs too, so a running program that now exits with an
+    /// error counts as interrupted.
     /// </summary>
     internal void OnStopSignal() => _mayBeSignalled.UnionWith(_running.Keys);
 
-    /// <summary>A planner said something.</summary>
+    /// <summary>Handles a message from a planner or another owner.</summary>
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
         if (_placement is null || (message is CreditDemand demand && demand.ExecutorEpoch != _placement.Epoch)) return;
@@ -143,20 +170,22 @@ public sealed class SchedulerCore
         TellGrants(outbox);
     }
 
-    /// <summary>A worker said something on the connection with that number; a hello has passed <see cref="HelloRules"/>.</summary>
+    /// <summary>
+    /// Handles an input from the worker on the given connection. A hello must already have passed <see cref="HelloRules"/>.
+    /// </summary>
     public void OnWorker(Now now, long connection, WorkerInput input, Outbox outbox)
     {
         if (_placement is not null) _workers.OnInput(CallOf(now, outbox), connection, input);
         else outbox.Add(new DismissWorker(connection, new Refused(RefusalReason.Unavailable, "NOT_READY", "This node has not joined yet.")));
     }
 
-    /// <summary>The program of an attempt that <see cref="StartTask"/> began has written to that stream.</summary>
+    /// <summary>Logs text that the program of a <see cref="StartTask"/> attempt has written to the given stream.</summary>
     public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text, Outbox outbox)
     {
         if (_running.ContainsKey(attempt)) _notes.Of(CallOf(now, outbox), attempt).Log(now, stream, text);
     }
 
-    /// <summary>An attempt that <see cref="StartTask"/> began has ended.</summary>
+    /// <summary>Handles the outcome of an attempt that <see cref="StartTask"/> started.</summary>
     public void OnTaskFinished(Now now, AttemptId attempt, AttemptOutcome outcome, Outbox outbox)
     {
         if (!_running.Remove(attempt, out var planner)) return;
@@ -165,16 +194,16 @@ public sealed class SchedulerCore
             outcome = outcome with { Kind = AttemptOutcomeKind.Stopped, Failure = Losses.Stop };
         if (_ledger.Preemptibles.Remove(attempt) && outcome.Kind == AttemptOutcomeKind.Stopped)
             outcome = outcome with { Failure = Losses.Preemption };
-        // What a short program wrote is in its outcome, and is not stored twice.
+        // The output of a short program is already in its outcome, so it isn't stored twice.
         var notes = _notes.Take(attempt) is { WasSent: true } begun ? begun.Rest : null;
         _ended.Add(CallOf(now, outbox), new AttemptEnded(attempt, outcome) { Notes = notes }, planner);
         TellGrants(outbox);
     }
 
-    /// <summary>A debugger has held the process for so long. That counts against the time limits of no handler.</summary>
+    /// <summary>Extends the time limits of all running handlers by the time for which a debugger has paused the process.</summary>
     public void OnHeldByDebugger(TimeSpan time) => _workers.Attempts.Excuse(time);
 
-    /// <summary>A timer is due.</summary>
+    /// <summary>Handles one of this class's timers.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {
         if (timer.Kind == LeaseTimer) StopExpired(now, outbox);
@@ -200,7 +229,8 @@ public sealed class SchedulerCore
         var group = isForThisLife && dispatch.ForWorker is { } terms ? _workers.Groups.Find(terms.Group) : null;
         if (isForThisLife)
             (dispatch.ForWorker is null ? _ledger : group?.Ledger)?.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
-        // Who sends it again asks what became of it. Another life may have begun it: that this is a new one the members say.
+        // A repeated dispatch asks what became of the attempt. One for another epoch is otherwise ignored, because an earlier process may
+        // have started it. The planner learns of the restart from the member list.
         if (_running.ContainsKey(attempt) || _workers.Attempts.Runs(attempt))
             call.Send(from, new AttemptsRunning(call.Placement.Epoch, [attempt]));
         else if (isForThisLife && !_ended.IsDone(attempt) && !_ended.TryRepeat(call, attempt)) BeginOrHandBack(call, from, dispatch);
@@ -212,7 +242,7 @@ public sealed class SchedulerCore
         var isExpired = dispatch.LeaseUntilUnixMs > 0 && call.Now.WallMs >= dispatch.LeaseUntilUnixMs;
         var mayBegin = !isExpired && !IsDraining && !_leases.IsTurnedAway(dispatch.Attempt);
         if (mayBegin && (dispatch.ForWorker is null ? TryBegin(call, from, dispatch) : _workers.TryAssign(call, from, dispatch))) return;
-        // Whoever hears of it lets another begin: a copy of this dispatch must not.
+        // The planner will let another attempt start, so a delayed copy of this dispatch must not start this one.
         _leases.TurnAway(dispatch.Attempt);
         call.Send(from, new AttemptHandedBack(dispatch.Attempt));
     }
@@ -244,7 +274,7 @@ public sealed class SchedulerCore
         WatchLeases(outbox);
     }
 
-    // One timer for all leases: it looks again where those that it was set for were extended.
+    // One timer serves all leases. If the lease that it was set for has been extended, it is set again when it fires.
     private void WatchLeases(Outbox outbox)
     {
         if (_leases.NextTicks is not { } next || next >= _leaseTimerTicks) return;

@@ -8,12 +8,13 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// An executor's account of its slots: each free one is granted as a credit to one planner at a time. Both sides count
-/// what was ever granted, used and given back, so a lost, doubled or late message is mended by the next.
+/// The executor's side of work stealing: it grants each free slot as a credit to one planner at a time. Planners with waiting tasks come
+/// first, and unused credits are recalled for them. Both sides exchange running totals of the credits granted, used and returned, so a
+/// lost, repeated or late message is corrected by the next one.
 /// </summary>
 public sealed class SlotLedger(int slots)
 {
-    /// <summary>Whoever did not answer a recall after so many calls of <see cref="RecallAgain"/> loses what it holds.</summary>
+    /// <summary>A planner that hasn't answered a recall after this many calls of <see cref="RecallAgain"/> loses its credits.</summary>
     public const int SilentMax = 8;
 
     private readonly SortedList<NodeId, Account> _accounts = [];
@@ -21,22 +22,24 @@ public sealed class SlotLedger(int slots)
     private NodeId _lastServed;
     private bool _hasWrittenOff;
 
-    /// <summary>True while nothing is granted and everything is recalled.</summary>
+    /// <summary>True while no credits are granted, and all are recalled.</summary>
     public bool IsClosed { get; private set; }
 
-    /// <summary>How many tasks may run at once.</summary>
+    /// <summary>The number of tasks that may run at once.</summary>
     public int Slots => slots;
 
-    /// <summary>Credits granted that were neither used nor given back.</summary>
+    /// <summary>The number of granted credits that have been neither used nor returned.</summary>
     public long Outstanding => _accounts.Values.Sum(static account => account.Outstanding);
 
-    /// <summary>Credits that planners need for waiting tasks, and were not granted.</summary>
+    /// <summary>The number of credits that planners need for waiting tasks, and haven't been granted.</summary>
     public long Unmet => _accounts.Values.Sum(static account => Math.Max(0, account.Demand - account.Outstanding));
 
-    /// <summary>The attempts in these slots that may be preempted.</summary>
+    /// <summary>The attempts in these slots that can be preempted.</summary>
     internal Preemptibles Preemptibles { get; } = new();
 
-    /// <summary>Takes in what a planner says; a newer epoch of it starts a new account, an older one is ignored.</summary>
+    /// <summary>
+    /// Records a planner's demand. A newer epoch of the planner starts a new account, and a message from an older epoch is ignored.
+    /// </summary>
     public void OnDemand(NodeId planner, CreditDemand demand)
     {
         if (Open(planner, demand.PlannerEpoch) is not { } account) return;
@@ -50,7 +53,7 @@ public sealed class SlotLedger(int slots)
         else account.Bids.Clear();
     }
 
-    /// <summary>A dispatch took one of the planner's credits.</summary>
+    /// <summary>Records that a dispatch has used one of the planner's credits.</summary>
     public void OnDispatch(NodeId planner, ulong plannerEpoch, long used)
     {
         if (Open(planner, plannerEpoch) is not { } account) return;
@@ -58,7 +61,9 @@ public sealed class SlotLedger(int slots)
         account.Granted = Math.Max(account.Granted, account.Used + account.Returned);
     }
 
-    /// <summary>The attempt to stop for a planner's task; null where there is none, or the planner needs no slot any more.</summary>
+    /// <summary>
+    /// Returns the attempt to stop for a planner's task. Returns null if there is none, or if the planner no longer needs a slot.
+    /// </summary>
     internal AttemptId? OnPreempt(NodeId planner, Preempt preempt)
     {
         if (IsClosed || _accounts.GetValueOrDefault(planner) is not { } account) return null;
@@ -66,7 +71,9 @@ public sealed class SlotLedger(int slots)
         return account.Needs ? Preemptibles.TakeBelow(preempt.Priority) : null;
     }
 
-    /// <summary>Closes the accounts of planners that are gone, or gone and back with a new epoch: what they held is free again.</summary>
+    /// <summary>
+    /// Keeps only the accounts of planners that are up and haven't restarted. The credits of the others become free again.
+    /// </summary>
     public void Keep(Placement placement)
     {
         foreach (var (planner, account) in _accounts.ToList())
@@ -76,8 +83,8 @@ public sealed class SlotLedger(int slots)
     }
 
     /// <summary>
-    /// Grants free slots to the planners whose tasks come first, then in turn to those that would like one in reserve. Gives what to tell
-    /// whom, without the executor's epoch.
+    /// Grants the free slots: first to the planners whose tasks come first, and then in rotation to those that want a reserve. Returns the
+    /// messages to send, in which the caller must set the executor's epoch.
     /// </summary>
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> Grant(int running)
     {
@@ -85,7 +92,9 @@ public sealed class SlotLedger(int slots)
         return GrantOf(slots - running);
     }
 
-    /// <summary>The same where slots come and go: so many are <paramref name="idle"/> now.</summary>
+    /// <summary>
+    /// Grants slots like <c>Grant</c>, for a group whose number of slots varies. <paramref name="idle"/> is the number that are idle now.
+    /// </summary>
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> GrantOf(int idle)
     {
         var free = IsClosed ? 0 : idle - (int)Math.Min(slots, Outstanding);
@@ -99,7 +108,10 @@ public sealed class SlotLedger(int slots)
         if (ServeNeed() is { } next) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
     }
 
-    /// <summary>Returns what to tell each planner. If no reserve is allowed, unused credits are recalled even if no task waits.</summary>
+    /// <summary>
+    /// Returns the message for each planner that needs one. If no reserve is allowed, unused credits are recalled even if no task is
+    /// waiting.
+    /// </summary>
     internal IEnumerable<(NodeId Planner, CreditGrant Grant)> Report(long free, bool allowsReserve)
     {
         if (IsClosed) return Tell(recall: true, spare: 0, null);
@@ -108,7 +120,7 @@ public sealed class SlotLedger(int slots)
         return Tell(recall: first is not null || !allowsReserve, spare, first is { IsSlow: false } ? first.Bids.Order.Priority : null);
     }
 
-    /// <summary>Grants nothing from now on and asks for all credits back, or grants again.</summary>
+    /// <summary>Stops granting and recalls all credits, or resumes granting.</summary>
     public void Close(bool isClosed)
     {
         IsClosed = isClosed;
@@ -116,8 +128,8 @@ public sealed class SlotLedger(int slots)
     }
 
     /// <summary>
-    /// Lets anybody be asked again to give back what it holds: the word or the answer may have been lost, and its demand may be old. For a
-    /// timer.
+    /// Allows each planner's credits to be recalled again, because a recall or its reply may have been lost, or the demand may be outdated.
+    /// Writes off the credits of planners that stay silent. Call it periodically.
     /// </summary>
     public void RecallAgain()
     {
@@ -130,7 +142,8 @@ public sealed class SlotLedger(int slots)
         }
     }
 
-    // A task that came with a lost credit has taken a slot that was promised anew. Whoever holds that promise would claim in vain.
+    // A dispatch with a written-off credit has taken a slot that was since promised to another planner. That promise is withdrawn, because
+    // a claim on it would be handed back.
     private void Withdraw(long excess)
     {
         for (; excess > 0; excess--)
@@ -142,8 +155,8 @@ public sealed class SlotLedger(int slots)
         }
     }
 
-    // Recalls only for somebody in need, or when closed: two that both like a reserve would else take it from each other for ever.
-    // A planner gives back what it has no task for, and says how it stands.
+    // Credits are recalled only for a planner with waiting tasks, or when the ledger is closed. Otherwise, two planners that both want a
+    // reserve would take it from each other forever. A recalled planner returns its unused credits, and reports its demand.
     private List<(NodeId Planner, CreditGrant Grant)> Tell(bool recall, long spare, Priority? waiting)
     {
         var told = new List<(NodeId, CreditGrant)>();
@@ -183,7 +196,7 @@ public sealed class SlotLedger(int slots)
 
     private Account? ServeWish()
     {
-        // The first after the one that was served last, or else the first of all.
+        // Round-robin: choose the first planner after the one that was served last, or else the first of all.
         var chosen = -1;
         for (var at = _accounts.Count - 1; at >= 0; at--)
         {
@@ -209,6 +222,7 @@ public sealed class SlotLedger(int slots)
         if (_accounts.Remove(planner, out var account)) account.Bids.Clear();
     }
 
+    /// <summary>The credit counters and demand of one planner, for one of its epochs.</summary>
     private sealed class Account(ulong epoch, PlannerBids bids)
     {
         private (long Granted, int Demand) _recalled;
@@ -227,21 +241,21 @@ public sealed class SlotLedger(int slots)
         public long Outstanding => Granted - Used - Returned;
         public long Surplus => Math.Max(0, Outstanding - Demand);
 
-        // Asked once for the same: who keeps it has set it aside.
+        // Credits are recalled once for the same counts. A planner that keeps them has reserved them for a claim.
         public bool CanSpare => Outstanding > 0 && (IsAskedAnew || (Outstanding > Demand && _recalled != (Granted, Demand)));
         public bool Needs => Demand > Outstanding;
         public bool Wishes => Demand + Reserve > Outstanding;
 
-        // 0 while no recall is unanswered.
+        // The number of ticks since an unanswered recall, or 0 if there is none.
         public int Silent { get; set; }
 
-        // It may stand still, so it comes last.
+        // A planner that is slow to reply may have stalled, so it is served last.
         public bool IsSlow => Silent > 2;
 
         public bool Precedes(Account other) => IsSlow == other.IsSlow ? Place.CompareTo(other.Place) < 0 : other.IsSlow;
 
-        // Credits in hand count before age. All executors hear the same bids: by age alone, each would give all its free slots to one
-        // planner, which returns most of them while the others wait.
+        // A planner with fewer credits goes before one with an older task. All executors receive the same bids, so by age alone each would
+        // give all its free slots to one planner, which would return most of them while the others wait.
         private (byte Priority, long Turn, long Outstanding, long SinceMs) Place
         {
             get
@@ -251,14 +265,16 @@ public sealed class SlotLedger(int slots)
             }
         }
 
-        // The slots that it hopes for went to others, or there is something to preempt.
+        // Returns true if the spare slots that the planner was waiting for went to others, a preemption has ended, or there is now
+        // something to preempt.
         public bool WaitsToHear(SlotLoad load) =>
             Needs && ((Told.Spare > 0 && load.Spare == 0) || (Told.IsPreempting && !load.IsPreempting)
                 || (load.Lowest != Told.Lowest && load.YieldsTo(bids.Order.Priority)));
 
         public void NoteRecall() => (_recalled, IsAskedAnew, Silent) = ((Granted, Demand), false, Math.Max(1, Silent));
 
-        // Its planner stands still. What it dispatches all the same runs if a slot is free, or goes back, once for each credit.
+        // The planner has stalled. If it still dispatches with these credits, each attempt runs if a slot is free, and is handed back
+        // otherwise.
         public void WriteOff() => (Granted, Demand, Silent) = (Used + Returned, 0, 0);
     }
 }

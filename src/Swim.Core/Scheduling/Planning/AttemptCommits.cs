@@ -17,7 +17,11 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
+/// <summary>
+/// Stores the outcomes that executors report: an attempt's success, failure or stop becomes cells of its workflow. <c>PlannerInbox</c>
+/// calls it on any acting owner. Executors resend an outcome until it is acknowledged, so reports can be repeated, late or from an attempt
+/// that has been replaced.
+/// </summary>
 internal sealed class AttemptCommits(
     ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves,
     NoteCommits notes, ControlFlow flow, ToolTimes times, Decisions decisions)
@@ -34,6 +38,8 @@ internal sealed class AttemptCommits(
         var task = definition.Tasks[attempt.Task];
         if (!task.IsReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsIn(ended.Outcome.Output))
             ended = ended with { Outcome = AsFailure(ended.Outcome, UnexpectedDecision) };
+
+        // The outcome is recorded for compensation first, because even an outdated attempt may have had an effect.
         if (!flow.Rollbacks.Facts.TryNote(cells, ended)) return false;
         if (CancellationWins(cells, task, attempt))
             ended = ended with { Outcome = ended.Outcome with { Kind = AttemptOutcomeKind.Stopped } };
@@ -48,6 +54,8 @@ internal sealed class AttemptCommits(
         }
 
         if (status is not null && status.Generation < attempt.Generation) status = null;
+
+        // If the node reported the outcome without the worker, the handler may still be running, possibly through another node.
         var mayStillRun = task.Need.IsForWorker && !ended.IsFromWorker;
         if (mayStillRun && HasMovedOn(executor, attempt, status)) return true;
         if (ended.IsFromWorker) moves.CopyInputs(cells, attempt, executor);
@@ -56,6 +64,8 @@ internal sealed class AttemptCommits(
             case AttemptOutcomeKind.Succeeded when task.IsReplayed:
                 decisions.Commit(cells, ended);
                 break;
+
+            // The cases with an empty body discard an outcome that is outdated.
             case not AttemptOutcomeKind.Succeeded when task.IsReplayed && ClaimBook.StatusOf(cells, attempt) is null: break;
             case AttemptOutcomeKind.Succeeded when task.StrictFencing && IsFenced(attempt, status): break;
             case AttemptOutcomeKind.Succeeded when ReturnedWorkflow.IsIn(ended.Outcome.Output):
@@ -83,11 +93,13 @@ internal sealed class AttemptCommits(
         return true;
     }
 
-    /// <summary>True where the attempt's undo depends on what its handler still does.</summary>
+    /// <summary>
+    /// Returns true if the task has a compensation that depends on what the handler does after its attempt was abandoned.
+    /// </summary>
     public bool AwaitsHandler(AttemptEnded ended) => ended is { IsLate: false, Outcome.Kind: not AttemptOutcomeKind.Succeeded }
         && TaskOf(ended.Attempt) is { HasUndoableAttempts: true, Need.IsForWorker: true };
 
-    /// <summary>The attempt was not begun, and so has had no effect.</summary>
+    /// <summary>Records that an attempt was returned without being started, and therefore had no effect to compensate.</summary>
     public void OnHandedBack(AttemptId attempt)
     {
         if (TaskOf(attempt)?.HasUndoableAttempts == true) flow.Rollbacks.Facts.TryNoteEnd(store.Find(attempt.Workflow)!, attempt);
@@ -114,7 +126,7 @@ internal sealed class AttemptCommits(
             || (status is { State: TaskState.Claimed or TaskState.Running } && status.Attempt == attempt.Attempt
                 && ClaimedAttempt.Of(attempt.Workflow, attempt.Task, status).Token > attempt.Token));
 
-    // True if the workflow was deleted, so the executor can stop resending the outcome.
+    // Returns true if the workflow was deleted, so the executor can stop resending the outcome.
     private bool IsForgotten(AttemptId attempt) =>
         store.Find(Buckets.BucketOf(attempt.Workflow.Place))?.Forgotten is { } forgotten
         && (forgotten.Find(attempt.Workflow) is not null || (store.Find(attempt.Workflow) is null && attempt.Token < forgotten.Floor.Value));
@@ -130,6 +142,7 @@ internal sealed class AttemptCommits(
         else NoteDuplicate(cells, attempt, value, status with { Attempt = 0 });
     }
 
+    // Evaluates the task's `until` condition. Returns true if this success finishes the task, or null if that can't be decided yet.
     private bool? IsLastRound(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
     {
         var (attempt, task) = (ended.Attempt, cells.Definition!.Tasks[ended.Attempt.Task]);
@@ -191,7 +204,7 @@ internal sealed class AttemptCommits(
     private void CommitStop(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
     {
         var attempt = ended.Attempt;
-        // A worker that returns too late is told to stop. Why its attempt had ended stays as it is.
+        // A worker that reconnects too late is told to stop. The reason that was already stored for its attempt must not change.
         if (cells.Definition!.Tasks[attempt.Task].Need.IsForWorker && cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt))
             return;
         var why = ended.Outcome.Failure is { Code: Losses.WorkerLost or Losses.Preempted } lost

@@ -4,36 +4,51 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Run this attempt. Sent again until the executor shows it in a heartbeat or answers with its end.</summary>
-/// <param name="Attempt">Which one.</param>
-/// <param name="PlannerEpoch">The boot counter of the sender.</param>
-/// <param name="ExecutorEpoch">The boot counter of the receiver that the claim names; another one hands it back.</param>
-/// <param name="CreditsUsed">The sender's count of used credits, this one included.</param>
+/// <summary>
+/// Tells an executor to run an attempt. The planner resends it until the executor lists the attempt in a heartbeat or reports its outcome.
+/// </summary>
+/// <param name="Attempt">The attempt to run.</param>
+/// <param name="PlannerEpoch">The sender's epoch, which increases each time that node starts.</param>
+/// <param name="ExecutorEpoch">
+/// The receiver's epoch according to the claim. An executor with a different epoch doesn't start the attempt.
+/// </param>
+/// <param name="CreditsUsed">
+/// The total number of this executor's credits that the sender has used, including the credit for this attempt.
+/// </param>
 /// <param name="Tool">The tool's name.</param>
-/// <param name="Arguments">A JSON object in UTF-8, references resolved.</param>
+/// <param name="Arguments">A JSON object in UTF-8, with all references resolved.</param>
 /// <param name="Timeout">How long the attempt may run.</param>
 public sealed record Dispatch(
     AttemptId Attempt, ulong PlannerEpoch, ulong ExecutorEpoch, long CreditsUsed, string Tool, ReadOnlyMemory<byte> Arguments, TimeSpan Timeout) : PeerMessage
 {
-    /// <summary>The task's name within its workflow, for people: executors need not hold the definition.</summary>
+    /// <summary>The task's name within its workflow, for display. Executors may not have the workflow's definition.</summary>
     public string TaskName { get; init; } = "";
 
-    /// <summary>Null where the attempt's ID says all.</summary>
+    /// <summary>
+    /// The idempotency key and the information needed to resolve secrets. It is null if the key follows from the attempt's ID and there are
+    /// no secrets.
+    /// </summary>
     public CallTerms? Call { get; init; }
 
-    /// <summary>The same for all attempts that are to have one effect.</summary>
+    /// <summary>The key that is shared by all attempts that must have only one effect between them.</summary>
     public ulong IdempotencyKey => Call?.IdempotencyKey ?? Attempt.IdempotencyKey;
 
-    /// <summary>Stop it by then, by the receiver's wall clock, unless <see cref="LeaseExtended"/> says otherwise; 0 where it may run as long as it likes.</summary>
+    /// <summary>
+    /// The time, by the receiver's wall clock, at which the attempt must be stopped unless <see cref="LeaseExtended"/> arrives. It is 0 if
+    /// the attempt has no lease.
+    /// </summary>
     public long LeaseUntilUnixMs { get; init; }
 
     /// <summary>True for an HTTP task whose submitter had the grant <c>http:private</c>.</summary>
     public bool HasPrivateHttp { get; init; }
 
-    /// <summary>What a worker needs besides; null for a tool of the node. With it, a timeout of zero is the handler's.</summary>
+    /// <summary>
+    /// The additional options for a task that runs on a worker, or null for a built-in tool. If it is set, a timeout of zero selects the
+    /// handler's own timeout.
+    /// </summary>
     public WorkerTerms? ForWorker { get; init; }
 
-    /// <summary>Its priority, where a task of a higher one may stop it; else null.</summary>
+    /// <summary>The attempt's priority if a task with a higher priority may preempt it, or null if it can't be preempted.</summary>
     public Priority? Preemptible { get; init; }
 
     /// <inheritdoc/>
@@ -43,7 +58,9 @@ public sealed record Dispatch(
     public override bool IsForScheduler => true;
 }
 
-/// <summary>Stop this attempt; its end is reported as usual, as stopped where it was not known.</summary>
+/// <summary>
+/// Tells an executor to stop an attempt. The executor reports the outcome as usual, and reports an unknown attempt as stopped.
+/// </summary>
 public sealed record StopAttempt(AttemptId Attempt) : PeerMessage
 {
     /// <summary>
@@ -59,54 +76,63 @@ public sealed record StopAttempt(AttemptId Attempt) : PeerMessage
     public override bool IsForScheduler => true;
 }
 
-/// <summary>The executor has no slot or another epoch: the attempt was not started.</summary>
+/// <summary>Tells the planner that the executor did not start a dispatched attempt, for example because it had no free slot.</summary>
 public sealed record AttemptHandedBack(AttemptId Attempt) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
-/// <summary>The attempts that run on the sender and belong to buckets the receiver plans.</summary>
+/// <summary>
+/// An executor's heartbeat. It lists the attempts that are running on the sender and belong to buckets that the receiver plans.
+/// </summary>
 public sealed record AttemptsRunning(ulong ExecutorEpoch, IReadOnlyList<AttemptId> Attempts) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
-/// <summary>An attempt ended. Sent again until an owner has committed it.</summary>
+/// <summary>Reports the outcome of an attempt. The executor resends it until an owner has committed it.</summary>
 public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 
-    /// <summary>The log and checkpoint that no owner has stored yet; null for none.</summary>
+    /// <summary>The log entries and checkpoint that no owner has stored yet, or null if there are none.</summary>
     public AttemptNotes? Notes { get; init; }
 
-    /// <summary>True where a worker said that it ended. One that its node gave up may still run.</summary>
+    /// <summary>
+    /// True if the worker itself reported the outcome. If its node abandoned the attempt instead, the handler may still be running.
+    /// </summary>
     public bool IsFromWorker { get; init; }
 
-    /// <summary>How many attempts the handler allows where the document does not say; 0 where neither does.</summary>
+    /// <summary>
+    /// The handler's default number of attempts, which applies if the document sets none. It is 0 if the handler has no default.
+    /// </summary>
     public int HandlerAttempts { get; init; }
 
-    /// <summary>Where its node gave it up because its worker was lost: the ID of that worker. Else empty.</summary>
+    /// <summary>The worker's ID if the node abandoned the attempt because that worker was lost. Otherwise, it is empty.</summary>
     public string LostWorker { get; init; } = "";
 
     /// <summary>
-    /// True for what a handler has said after its attempt was given up. It counts only for the attempt's undo, and is sent only to nodes
-    /// of <see cref="LanguageLevel.OfLongOperation"/>.
+    /// True for an outcome that a handler reported after its attempt was abandoned. It only affects the attempt's compensation, and is sent
+    /// only to nodes that support <see cref="LanguageLevel.OfLongOperation"/>.
     /// </summary>
     internal bool IsLate { get; init; }
 
-    /// <summary>True where it says no more than the first release reads.</summary>
+    /// <summary>True if the message uses only fields that the first release can read.</summary>
     internal bool IsPlain => Notes is null && !IsFromWorker && HandlerAttempts == 0;
 
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
-/// <summary>The end of the attempt is on an owner's disk (or can never matter): forget it.</summary>
+/// <summary>Tells an executor to stop resending an outcome, because an owner has it on disk or it can never matter.</summary>
 public sealed record AttemptEndedAck(AttemptId Attempt) : PeerMessage
 {
-    /// <summary>True where the task has an undo, so what its handler still says is wanted as <see cref="AttemptEnded.IsLate"/>.</summary>
+    /// <summary>
+    /// True if the task has a compensation, so the owner also wants any later outcome of the handler, marked as
+    /// <see cref="AttemptEnded.IsLate"/>.
+    /// </summary>
     internal bool AwaitsHandler { get; init; }
 
     /// <inheritdoc/>

@@ -5,12 +5,12 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Keeps the end of what programs wrote in attempts that gave no result, each in a cell of its own. The executor sends it where a result
-/// would stand, which nodes of earlier versions do not read.
+/// Stores the last part of a program's output when an attempt finishes without a result, so that users can see why it failed. Each tail
+/// gets its own cell. The executor sends the tail in the outcome's output field, which earlier releases ignore for an unsuccessful attempt.
 /// </summary>
 internal static class AttemptTails
 {
-    /// <summary>Writes what <paramref name="ended"/> brings along, unless it is kept already.</summary>
+    /// <summary>Stores the tail in <paramref name="ended"/>, unless it is already stored or there is no space for it.</summary>
     public static void Keep(RunWriter writes, WorkflowCells cells, NodeId executor, AttemptEnded ended)
     {
         if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded || OutputTail.Decode(ended.Outcome.Output) is not { IsEmpty: false } tail) return;
@@ -21,7 +21,8 @@ internal static class AttemptTails
         writes.Write(new CellKey(cells.Id, CellKind.OutputTail, key), tail.Encode());
     }
 
-    // The newest attempt of a task tells most. A cell is never removed, but a later write of it may be empty.
+    // Erases the task's older tails until the new one fits, because the newest is the most useful. A cell can't be removed, so it is
+    // overwritten with an empty value.
     private static bool MakeRoom(RunWriter writes, WorkflowCells cells, int task, int length)
     {
         var empty = OutputTail.Empty.Encode();

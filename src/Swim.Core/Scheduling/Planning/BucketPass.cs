@@ -2,7 +2,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning;
 
-/// <summary>A walk through the open workflows of some buckets, which can stop anywhere and go on in a later turn.</summary>
+/// <summary>
+/// Iterates over the open workflows of a set of buckets. The scan can stop at any workflow and resume in a later turn, so that a large
+/// backlog doesn't block the state loop. <c>OpenWorkflowScanner</c> uses it.
+/// </summary>
 internal sealed class BucketPass
 {
     private readonly Queue<int> _buckets = [];
@@ -11,7 +14,7 @@ internal sealed class BucketPass
 
     public bool IsUnderWay => _next is not null || _buckets.Count > 0;
 
-    /// <summary>A bucket that is being walked is walked once more, after the others.</summary>
+    /// <summary>Queues a bucket. A bucket that is currently being scanned is scanned again after the others.</summary>
     public void Add(int bucket)
     {
         if (_queued.Contains(bucket)) return;
@@ -19,7 +22,9 @@ internal sealed class BucketPass
         _buckets.Enqueue(bucket);
     }
 
-    /// <summary>Goes on until <paramref name="tryTake"/> refuses a workflow, which is then the first of the next call.</summary>
+    /// <summary>
+    /// Continues the scan until <paramref name="tryTake"/> returns false. The next call starts with the workflow that was declined.
+    /// </summary>
     public void GoOn(PagedSet<WorkflowId> open, Func<WorkflowId, bool> tryTake)
     {
         while (IsUnderWay)

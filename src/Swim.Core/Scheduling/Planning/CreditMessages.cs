@@ -4,22 +4,25 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>A planner says to an executor how many slots it could use and how many of the granted ones it has used up. Counters only grow.</summary>
-/// <param name="PlannerEpoch">Counters restart with each epoch of the planner.</param>
-/// <param name="ExecutorEpoch">The executor's epoch that the planner counts for.</param>
-/// <param name="Demand">Slots needed at once, those in hand included: ready tasks that wait.</param>
-/// <param name="Reserve">Slots liked in hand beyond those, while nobody else needs them.</param>
-/// <param name="Used">Granted slots that a dispatch took.</param>
-/// <param name="Returned">Granted slots given back unused.</param>
+/// <summary>
+/// Tells an executor how many credits (promised free slots) a planner wants, and how many it has used or returned. The counters are totals
+/// that only grow, so each message repairs any earlier one that was lost.
+/// </summary>
+/// <param name="PlannerEpoch">The sender's epoch. The counters restart whenever the planner restarts.</param>
+/// <param name="ExecutorEpoch">The executor's epoch to which the counters apply.</param>
+/// <param name="Demand">The number of slots needed now for waiting tasks, including the credits that the planner already has.</param>
+/// <param name="Reserve">The number of additional credits that the planner would like to keep while no other planner needs them.</param>
+/// <param name="Used">The total number of credits spent on dispatches.</param>
+/// <param name="Returned">The total number of credits returned unused.</param>
 public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int Demand, int Reserve, long Used, long Returned) : PeerMessage
 {
-    /// <summary>The group of workers whose slots are meant; 0 for those of the executor itself.</summary>
+    /// <summary>The worker group whose slots are requested, or 0 for the executor's own slots.</summary>
     public long Group { get; init; }
 
-    /// <summary>What waits, the most urgent first. The first release neither says nor reads it.</summary>
+    /// <summary>A summary of the waiting tasks, most urgent first. The first release neither sends nor reads it.</summary>
     public IReadOnlyList<Bid> Bids { get; init; } = [];
 
-    /// <summary>True where it says no more than the first release reads.</summary>
+    /// <summary>True if the message uses only fields that the first release can read.</summary>
     internal bool IsPlain => Group == 0 && Bids.Count == 0;
 
     /// <inheritdoc/>
@@ -29,44 +32,55 @@ public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int D
     public override bool IsForScheduler => true;
 }
 
-/// <summary>An executor says how many slots it has granted the planner so far.</summary>
-/// <param name="ExecutorEpoch">Counters restart with each epoch of the executor.</param>
-/// <param name="PlannerEpoch">The planner's epoch that the executor counts for.</param>
-/// <param name="Granted">Slots granted since both epochs began; only grows.</param>
-/// <param name="Recall">True: others wait, give back what is not needed now.</param>
+/// <summary>Tells a planner how many credits (promised free slots) an executor has granted it in total.</summary>
+/// <param name="ExecutorEpoch">The sender's epoch. The counters restart whenever the executor restarts.</param>
+/// <param name="PlannerEpoch">The planner's epoch to which the counters apply.</param>
+/// <param name="Granted">
+/// The total number of credits granted since both epochs began. The planner keeps the highest value that it has received.
+/// </param>
+/// <param name="Recall">
+/// True if the planner should return the credits that it doesn't need now, usually because other planners have waiting tasks.
+/// </param>
 public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long Granted, bool Recall) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 
-    /// <summary>The group of workers whose slots are meant; 0 for those of the executor itself.</summary>
+    /// <summary>The worker group whose slots are granted, or 0 for the executor's own slots.</summary>
     public long Group { get; init; }
 
-    /// <summary>What else there is to have. The first release neither says nor reads it.</summary>
+    /// <summary>The state of the executor's other slots. The first release neither sends nor reads it.</summary>
     public SlotLoad Load { get; init; }
 
-    /// <summary>The fairness keys whose turn it was, for the newest credits. Empty where the planner named only one.</summary>
+    /// <summary>The fairness keys for which the newest credits were granted. It is empty if the planner sent only one bid.</summary>
     public IReadOnlyList<ulong> Keys { get; init; } = [];
 
-    /// <summary>True where it says no more than the first release reads.</summary>
+    /// <summary>True if the message uses only fields that the first release can read.</summary>
     internal bool IsPlain => Group == 0 && Load == default && Keys.Count == 0;
 
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
-/// <summary>What an executor has besides the slots that it granted a planner.</summary>
-/// <param name="Spare">Slots that are free, or promised to other planners that have no task for them.</param>
-/// <param name="Lowest">The lowest priority of the attempts that may be preempted.</param>
-/// <param name="Preemptible">How many of them have it.</param>
-/// <param name="Waiting">The highest priority that still waits for its slots, if any: no credit is to be spent on a lower one.</param>
-/// <param name="IsPreempting">True while an attempt that was preempted has not ended.</param>
+/// <summary>
+/// Describes an executor's slots other than those granted to the receiving planner. The planner uses it to decide whether to ask more nodes
+/// or to request a preemption.
+/// </summary>
+/// <param name="Spare">The number of slots that are free, or promised to other planners that have no task for them.</param>
+/// <param name="Lowest">The lowest priority among the attempts that can be preempted.</param>
+/// <param name="Preemptible">The number of preemptible attempts with that lowest priority.</param>
+/// <param name="Waiting">
+/// The highest priority that is still waiting for these slots, or null. The planner must not spend a credit on a lower priority.
+/// </param>
+/// <param name="IsPreempting">True while a preempted attempt has not stopped yet.</param>
 public readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptible, Priority? Waiting = null, bool IsPreempting = false)
 {
-    /// <summary>True when an attempt may be stopped for a task of that priority.</summary>
+    /// <summary>Returns true if a running attempt can be preempted for a task with the given priority.</summary>
     public bool YieldsTo(Priority priority) => Preemptible > 0 && Lowest > priority;
 }
 
-/// <summary>Stop one preemptible attempt below that priority, in the slots of that group.</summary>
+/// <summary>
+/// Tells an executor to stop one preemptible attempt in a slot group, to free a slot for a task with the given, higher priority.
+/// </summary>
 public sealed record Preempt(ulong ExecutorEpoch, long Group, Priority Priority) : PeerMessage
 {
     /// <inheritdoc/>

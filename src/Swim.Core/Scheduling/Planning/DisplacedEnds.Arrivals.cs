@@ -9,7 +9,10 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning;
 
-/// <content>Ends that a merge would leave no trace of: a skip, an end of an earlier generation, and the end of a stand-in.</content>
+/// <content>
+/// This part inspects incoming cells before they are merged. It finds the outcomes that the merge would erase without a trace: a skip, an
+/// outcome of an earlier generation, and an outcome written by a stand-in (a temporary owner).
+/// </content>
 internal sealed partial class DisplacedEnds
 {
     private (WorkflowId Workflow, long Version, NodeId Writer, bool IsAlone) _lastAsked;
@@ -32,12 +35,14 @@ internal sealed partial class DisplacedEnds
     private void OnStatus(WorkflowCells cells, Cell cell)
     {
         var status = cell.Status;
+
+        // A status of rank 1 is FAILED or CANCELLED. Any other first-generation status of an active workflow needs no check here.
         if (status is { Generation: 0, Rank: not 1 } && cells.Phase == WorkflowPhase.Active) return;
         if (cells.Definition?.Tasks.ElementAtOrDefault((int)cell.Key.Subkey.A) is not { } task) return;
         var held = cells.StatusOf(task.Index);
         if (status.CompareTo(held) <= 0) OnLoser(cells, task, status, held!);
         else if (held is { Rank: 1 } && IsOtherEnd(task, held, status)) Note(cells.Id, task.Index, held);
-        // Any other skip ends only because a task before it has another end, and the report has that.
+        // Any other skip is replaced only because an earlier task got a different outcome, which the merge report already shows.
         else if (held is not { Rank: > 0 } && (status.State == TaskState.Cancelled || IsLeftOut(cells, task)))
             NoteSkip(cells, task.Index, cell.Node);
     }
@@ -55,7 +60,7 @@ internal sealed partial class DisplacedEnds
         if (cells.Find(cell.Key.Kind, cell.Key.Subkey) is null) Note(cells.Id, task, SkipOf(held, cell.Timestamp, cell.Node));
     }
 
-    // A stand-in gives its cells away, and does not learn that they lose.
+    // A stand-in hands its cells over and never learns that they lost, so the receiver must record that.
     private bool IsOfStandIn(WorkflowCells cells, NodeId writer, TaskStatus held) =>
         writer != held.Node && !call.Placement.Map.IsHomeOwner(cells.Bucket, writer);
 
@@ -67,7 +72,8 @@ internal sealed partial class DisplacedEnds
     private static bool IsLeftOut(WorkflowCells cells, TaskDefinition task) =>
         task.Flow.Section == Section.OnFailure && cells.Cause == StopCause.Cancelled;
 
-    // PENDING is written by a retry or by 'on_winner_change'. A task that is not needed is shown as SKIPPED.
+    // A PENDING status comes from a retry or from 'on_winner_change', not from a conflict. A task that was cancelled as not needed is shown
+    // as SKIPPED, so it differs from other cancellations.
     private static bool IsOtherEnd(TaskDefinition task, TaskStatus held, TaskStatus next) => held.Generation < next.Generation
         ? Generations.MayRiseUnasked(task) && next.State != TaskState.Pending
         : (held.Detail.Failure.Code == FlowCodes.NotNeeded) != (next.Detail.Failure.Code == FlowCodes.NotNeeded);
@@ -78,11 +84,12 @@ internal sealed partial class DisplacedEnds
         Note(cells.Id, task, SkipOf(cells.StatusOf(task), writes.Tick(), call.Self));
     }
 
+    // SKIPPED is derived and never stored, so a status is made up to represent it.
     private static TaskStatus SkipOf(TaskStatus? held, HlcTimestamp stamp, NodeId node) => new(
         held?.Generation ?? 0, TaskState.Skipped, 0, stamp, node,
         TaskStatusDetail.Empty with { Failure = new TaskFailure(MergeReports.Skipped, "", false) });
 
-    // Then there is no other side: the cells of one planner arrive in another order than they were written.
+    // If one node wrote everything, there was no conflict: that planner's cells merely arrived in a different order than it wrote them.
     private bool HasWrittenAlone(WorkflowCells cells, NodeId writer)
     {
         if ((_lastAsked.Workflow, _lastAsked.Version, _lastAsked.Writer) == (cells.Id, cells.Version, writer)) return _lastAsked.IsAlone;

@@ -8,12 +8,13 @@ using Swim.Core.Runs.Control;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Keeps which end a task had before another took its place, for the merge report: somebody may have been shown it, and its status is gone. Of a success the result tells.
-/// Each owner that held the end writes the same; what comes while this node may not write waits until it may.
+/// Records the outcome that a task had before a merge replaced it with another. A client may have seen that outcome, so the merge report
+/// must show it, although its status cell is overwritten. A replaced success needs no record, because its result cell remains. Every owner
+/// that had the outcome writes the same cell, and defers the write while it isn't allowed to write.
 /// </summary>
 internal sealed partial class DisplacedEnds(ReplicaCall call, CellStore store, RunWriter writes, Func<WorkflowId, bool> mayWrite)
 {
-    /// <summary>Ends that wait at most; of more than that nothing is told.</summary>
+    /// <summary>The maximum number of outcomes that wait to be written. Further outcomes are not reported.</summary>
     public const int WaitingMax = 10_000;
 
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(1);
@@ -22,19 +23,21 @@ internal sealed partial class DisplacedEnds(ReplicaCall call, CellStore store, R
     private readonly SortedDictionary<CellKey, DisplacedValue> _waiting = [];
     private long _retryAt;
 
-    /// <summary>Those in which something is still to be written.</summary>
+    /// <summary>The workflows for which an outcome still has to be written.</summary>
     public IEnumerable<WorkflowId> Workflows => _noted.Keys.Concat(_waiting.Keys).Select(static key => key.Workflow);
 
-    /// <summary>This node is about to replace a status by a later generation.</summary>
+    /// <summary>Records a failure or cancellation that this node is about to replace with a later generation.</summary>
     public static void Keep(RunWriter writes, WorkflowId workflow, int task, TaskStatus status)
     {
         if (status.Rank == 1) writes.Write(KeyOf(workflow, task, status), RunPayloads.Encode(ValueOf(status)));
     }
 
-    /// <summary>This node may write now where it could not before.</summary>
+    /// <summary>Retries the deferred writes at the next flush. Call it when this node may have become able to write.</summary>
     public void LookAgain() => _retryAt = 0;
 
-    /// <summary>Writes what can be written now. What has to wait is looked at once a second, and after <see cref="LookAgain"/>.</summary>
+    /// <summary>
+    /// Writes the recorded outcomes where possible. Deferred writes are retried once a second, and after <see cref="LookAgain"/>.
+    /// </summary>
     public void Settle()
     {
         foreach (var (before, after) in store.TakeFlips()) OnFlip(after.Key.Workflow, (int)after.Key.Subkey.A, before.Status, after.Status);
@@ -76,12 +79,14 @@ internal sealed partial class DisplacedEnds(ReplicaCall call, CellStore store, R
         _noted.Clear();
     }
 
-    // True when there is nothing left to do.
+    // Returns false if the write must be retried later, and true if it was done or isn't needed.
     private bool TryWrite(CellKey key, DisplacedValue value)
     {
         var isMine = call.Placement.Holds(Buckets.BucketOf(key.Workflow.Place));
         if (isMine && !mayWrite(key.Workflow)) return false;
         if (!isMine || store.Find(key.Workflow) is not { } cells || cells.Find(key.Kind, key.Subkey) is not null) return true;
+
+        // The upper half of subkey B is the generation. An outcome that a manual retry has replaced is not a merge conflict.
         var isRetried = Generations.LastRetry(cells, (int)key.Subkey.A) > (int)(key.Subkey.B >> 32);
         if (!isRetried) writes.Write(key, RunPayloads.Encode(value));
         return true;

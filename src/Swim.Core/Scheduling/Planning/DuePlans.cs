@@ -4,12 +4,15 @@ using Swim.Core.Runs;
 
 namespace Swim.Core.Planning;
 
-/// <summary>The workflows that this node must plan before the turn ends.</summary>
+/// <summary>
+/// Collects the workflows that this node must plan before the current turn (batch of inputs) ends, and passes them to the <c>Planner</c>.
+/// Workflows are added when their cells change, and by <c>OpenWorkflowScanner</c> when this node takes over buckets.
+/// </summary>
 internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, RunTable table, OpenRuns runs)
 {
     private readonly PagedSet<WorkflowId> _due = new();
 
-    /// <summary>True until all workflows are planned anew after a change of duties.</summary>
+    /// <summary>True until all open workflows have been replanned after a change in the buckets that this node plans.</summary>
     public bool IsBehind => runs.IsUnderWay;
 
     public void Add(WorkflowId workflow) => _due.Put(workflow);
@@ -27,14 +30,14 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
 
     public void AddBucket(int bucket) => runs.Add(bucket);
 
-    /// <summary>Adds all open workflows, and those with watched claims, which may have finished under another planner.</summary>
+    /// <summary>Adds all open workflows, and all workflows with tracked claims, which may have finished under another planner.</summary>
     public void AddAll()
     {
         runs.AddAll();
         Add(planner.Claims.Workflows);
     }
 
-    /// <summary>Plans all due workflows. Planning one changes only that workflow and the rivals for its key.</summary>
+    /// <summary>Plans all due workflows. Planning a workflow changes only that workflow and others with the same key.</summary>
     public void Plan()
     {
         var step = runs.IsStepDue ? runs.TakeStep() : null;
@@ -54,13 +57,13 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
         if (runs.IsUnderWay) planner.Waiting.WakeNextTurn();
     }
 
-    /// <summary>For a command whose answer depends on the plan.</summary>
+    /// <summary>Plans a workflow immediately, for a command whose reply depends on the result.</summary>
     public void PlanNow(WorkflowId workflow)
     {
         if (duties.Plans(workflow)) planner.Plan(workflow);
     }
 
-    /// <summary>Drops the derived state of finished workflows early.</summary>
+    /// <summary>Drops the derived state of finished workflows early if memory is low.</summary>
     public void TrimIfMemoryIsLow()
     {
         if (store.Commons.IsTight) table.RestEnded();

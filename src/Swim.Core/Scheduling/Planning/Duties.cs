@@ -8,11 +8,14 @@ using Swim.Core.Runs;
 
 namespace Swim.Core.Planning;
 
-/// <summary>What this node may do for a workflow, as members and data stand.</summary>
+/// <summary>
+/// Determines whether this node may currently plan a workflow or commit its results. That depends on the member list, and on whether this
+/// node's replica has caught up with the other owners.
+/// </summary>
 internal sealed class Duties(
     ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Refusals refusals, Takeover takeover)
 {
-    /// <summary>True where this node plans the workflow.</summary>
+    /// <summary>Returns true if this node is the workflow's planner, and nothing prevents it from planning now.</summary>
     public bool Plans(WorkflowId workflow)
     {
         var bucket = Buckets.BucketOf(workflow.Place);
@@ -20,21 +23,27 @@ internal sealed class Duties(
         if (takeover.IsUnderWay(bucket) || refusals.IsInDoubt(workflow)) return false;
         if (readiness.AwaitsMissingPeer) return false;
         if (store.System.Pause.IsOn && !IsEnding(store.Find(workflow))) return false;
+
+        // In a cluster with several language levels, the planner is the first acting owner that can read the workflow.
         return store.System.Level.Value == 0 || store.Find(workflow) is not { } cells || call.Plans(cells);
     }
 
-    /// <summary>True where this node is the bucket's planner and has what its predecessor wrote, even if the cluster is paused.</summary>
+    /// <summary>
+    /// Returns true if this node is the bucket's planner and has the previous planner's writes, even if the cluster is paused.
+    /// </summary>
     public bool Leads(int bucket) => call.Placement.Plans(bucket) && IsComplete(bucket) && !takeover.IsUnderWay(bucket);
 
     /// <summary>
-    /// True where it commits the ends of attempts. An executor that sees another ring reports to an owner in its next try.
+    /// Returns true if this node may commit the outcomes of the workflow's attempts. An executor whose ring differs reaches a suitable
+    /// owner when it resends the outcome.
     /// </summary>
     public bool Commits(WorkflowId workflow) => call.Placement.Acts(Buckets.BucketOf(workflow.Place)) && IsComplete(Buckets.BucketOf(workflow.Place));
 
-    /// <summary>True where nothing that others hold of the bucket is missing here.</summary>
+    /// <summary>Returns true if this node has finished copying the bucket from the other owners.</summary>
     public bool IsComplete(int bucket) => readiness.IsReady && !initialSync.IsUnderWay(bucket);
 
-    // A paused cluster carries out cancels, and reviews what has ended so that it can be sealed. It starts no task of those either.
+    // A paused cluster still carries out cancellations, and reevaluates finished workflows so that they can be archived. It starts no tasks
+    // for either.
     private static bool IsEnding(WorkflowCells? cells) =>
         cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.Content } root && (root.Phase != WorkflowPhase.Active || !root.IsOpen);
 }

@@ -9,12 +9,16 @@ using Swim.Core.Runs.Keys;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Stops the workflows that a later call with their key has cancelled or superseded. It goes by the cells alone, so the same rules hold
-/// for a new call, for one that arrives late, and after a merge. Design: docs/internals/jobs.md.
+/// Enforces the rules of reusable job keys: it stops each workflow that a later call with the same key has cancelled or superseded. It
+/// decides from the cells alone, so the same rules apply to a new call, to a call that arrives late, and after a merge. Design:
+/// docs/internals/jobs.md.
 /// </summary>
 internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda)
 {
-    /// <summary>A cell with this ID has changed. It may belong to a workflow, or be the mark of a cancel.</summary>
+    /// <summary>
+    /// Applies the key rules after a cell with this ID has changed. The ID can belong to a workflow or to a key's cancellation record
+    /// (<c>CancelMark</c>).
+    /// </summary>
     public void OnChanged(WorkflowId id)
     {
         if (store.System.Level.Value < JobTerms.Level || store.Find(Buckets.BucketOf(id.Place)) is not { } bucket) return;
@@ -28,10 +32,13 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
         }
     }
 
-    /// <summary>A call has stored this workflow. Its name was compared with those of the others, and may differ by an alias.</summary>
+    /// <summary>
+    /// Applies the key rules to a workflow that a call has just stored. The call has already compared its name with those of the key's
+    /// other workflows, so a different name is accepted as an alias.
+    /// </summary>
     public void OnStored(WorkflowCells cells) => Settle(cells.Home!, cells.Submission!.Namespace, cells.KeyPlace, cells);
 
-    /// <summary>The workflow has ended, so those that wait behind it are looked at.</summary>
+    /// <summary>Replans the workflows that were waiting for this one, because they have the same key.</summary>
     public void OnEnded(WorkflowCells cells)
     {
         if (cells.Home!.Keys is null) return;
@@ -42,14 +49,16 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
         }
     }
 
-    /// <summary>Notes that the workflow also stands for that call, so that cancels before the call spare it.</summary>
+    /// <summary>
+    /// Records that a call was skipped or superseded in favor of this workflow, so that cancellations older than the call don't affect it.
+    /// </summary>
     public void NoteCall(WorkflowCells cells, CallId call)
     {
         if (call <= cells.LatestRequest) return;
         writes.Write(new CellKey(cells.Id, CellKind.SkippedCall, default), CellPayloads.Write(call.Write));
     }
 
-    /// <summary>Cancels the workflows of a key that were asked for before the mark, and returns them.</summary>
+    /// <summary>Cancels the workflows of a key that were requested before the cancellation, and returns them.</summary>
     public List<WorkflowCells> Cancel(List<WorkflowCells> jobs, CancelMark mark, Principal? by)
     {
         var earlier = jobs.FindAll(job => job.IsCancelledBy(mark));
@@ -62,7 +71,9 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
         return earlier;
     }
 
-    /// <summary>True if another call with the workflow's key is known.</summary>
+    /// <summary>
+    /// Returns true if another workflow or a cancellation with the same key is known, so the key rules might stop this workflow.
+    /// </summary>
     public static bool MayStop(WorkflowCells cells) => cells.Home is { } bucket
         && ((bucket.Keys?.Has(cells.KeyPlace) == true && !bucket.Keys.HasOnly(cells)) || CancelMark.Find(bucket, cells.KeyPlace) is not null);
 
@@ -71,16 +82,17 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
 
     private static bool IsActive(WorkflowCells job) => job.Phase == WorkflowPhase.Active;
 
-    // A plain workflow gives way only to what was stored after it, because a plain call ignores the other rules.
+    // A workflow with the default key rule is superseded only by one that was stored after it, because its call ignores the other rules.
     private static bool Supersedes(WorkflowCells later, WorkflowCells job, WorkflowCells? newcomer)
     {
-        // Two sides of a partition have stored the same call. The rule for rivals cancels one, and this must not cancel the other.
+        // Both sides of a partition have stored the same call. The rule for conflicting submissions cancels one copy, so this rule must not
+        // cancel the other.
         if (later.Id.Place == job.Id.Place || later.FirstRunId == job.FirstRunId) return false;
         if (!later.HasReusableKey || (!job.HasReusableKey && later.Created < job.Created)) return false;
         if (later.Definition!.Name != job.Definition!.Name && later != newcomer && job != newcomer) return false;
         var replaces = later.Submission!.Terms?.Policy == KeyPolicy.Replace;
 
-        // A workflow method with a firm entry may have acknowledged signals, so a mere duplicate doesn't take its place.
+        // A workflow method with a committed journal entry may have acknowledged signals, so a mere duplicate doesn't replace it.
         return job.HasStarted ? job.AwaitsRetry && replaces : !later.HasStarted && (replaces || !job.HasFirmEntry);
     }
 

@@ -4,8 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// What the lost attempts of a task prove against it. All tasks of a process are lost together, so after two losses a task runs on
-/// trial, apart from other such tasks, and only a loss during a trial can poison it. Design: docs/internals/execution.md.
+/// Evaluates a task's lost attempts, to find out whether the task is crashing its process. A crash loses all attempts in the process, so a
+/// loss alone proves nothing. After two losses, a task therefore runs on trial, which means that no other suspected task starts at the same
+/// time. Only a loss during its trial can fail the task as POISONED. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class LossRecord
 {
@@ -24,25 +25,28 @@ internal sealed class LossRecord
     {
     }
 
-    /// <summary>The worker or node of each loss that counts.</summary>
+    /// <summary>The worker or node of each loss that counts against the task.</summary>
     public IReadOnlyList<(string Worker, NodeId Node)> Places => _places;
 
-    /// <summary>True where the last loss came during a trial.</summary>
+    /// <summary>True if the last loss happened during a trial.</summary>
     public bool HasFailedTrial { get; private set; }
 
-    // Twice as long as its last attempt lasted, so a task that ends its process is lost within its own trial and not within the next.
+    // A trial lasts twice as long as the last attempt did, so a task that crashes its process does so during its own trial, not the next
+    // task's.
     private long TrialMs => TrialMarginMs + (2 * _lastRunMs);
 
-    // Trials take place only for so long after a loss. That bounds the wait, whatever the other tasks do. The period grows fourfold with
-    // each excused loss, so a task that keeps ending its process gets its trial in the end.
+    // Trials take place only within this window after a loss, which bounds the wait regardless of other tasks. The window grows fourfold
+    // with each excused loss (one outside a trial), so a task that keeps crashing its process eventually gets a trial.
     private long PeriodMs => FirstPeriodMs << (2 * Math.Min(_excused, GrowthsMax));
 
     private bool NeedsTrial => _inARow >= LossesBeforeTrial && TrialMs <= PeriodMs / 2;
 
-    /// <summary>Reads the losses of one generation of a task.</summary>
+    /// <summary>Builds the record from the stored losses of one generation of a task.</summary>
     public static LossRecord Of(WorkflowCells cells, int task, int generation)
     {
         var record = new LossRecord();
+
+        // Subkey B has the generation in its upper half, and the attempt number in its lower half.
         var ends = cells.OfTask(CellKind.AttemptEnd, task).Where(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
             .Select(static cell => (Cell: cell, End: CellPayloads.AttemptEnd(cell)))
             .Where(static one => one.End is { Lost: true, Failure.Code: not (Losses.Stopped or Losses.Unbegun or Losses.Preempted) });
@@ -51,22 +55,25 @@ internal sealed class LossRecord
         return record;
     }
 
-    /// <summary>How much longer the task waits for a trial at most. Zero where it runs without one.</summary>
+    /// <summary>Returns the longest time that the task must still wait for a trial, or zero if it runs without one.</summary>
     public TimeSpan WaitLeft(long nowMs) => Left(_lastLossMs + PeriodMs - nowMs, PeriodMs);
 
-    /// <summary>How much is left of the trial of an attempt that was claimed at that time. Zero where it has none, or has passed it.</summary>
+    /// <summary>
+    /// Returns the remaining trial time of an attempt that was claimed at the given time, or zero if it has no trial or has passed it.
+    /// </summary>
     public TimeSpan TrialLeft(long claimedMs, long nowMs) => Left(Math.Min(claimedMs + TrialMs, _lastLossMs + PeriodMs) - nowMs, TrialMs);
 
-    // A timestamp may come from a clock that was ahead.
+    // The upper bound is needed because a timestamp may come from a clock that was ahead.
     private TimeSpan Left(long ms, long mostMs) => TimeSpan.FromMilliseconds(NeedsTrial ? Math.Clamp(ms, 0, mostMs) : 0);
 
     private void Add(Cell cell, AttemptEndValue end)
     {
         var lostMs = cell.Timestamp.PhysicalMs;
-        // An older planner records no duration and holds no trials, so each of its losses counts.
+        // An older planner records no duration and runs no trials, so each of its losses counts.
         var counts = _inARow < LossesBeforeTrial || end.RunMs is not { } runMs || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
         HasFailedTrial = counts && _inARow >= LossesBeforeTrial;
-        // An excused loss is the first of a new row, as it is for a task that has just caused it. So both need a trial at the same time.
+        // An excused loss starts a new series, as it does for a task that has just caused the crash. Both tasks then need a trial at the
+        // same time.
         _inARow = counts ? _inARow + 1 : 1;
         _lastLossMs = lostMs;
         _lastRunMs = end.RunMs ?? 0;

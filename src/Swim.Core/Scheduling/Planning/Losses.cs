@@ -4,45 +4,50 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>What follows from the attempts of a task that were lost or stopped.</summary>
+/// <summary>
+/// Defines the error codes for attempts that were lost or interrupted, and the planner's rules for them: when a task may be preempted
+/// again, when it fails as POISONED, and how long its next attempt waits.
+/// </summary>
 internal static class Losses
 {
-    /// <summary>The code of an attempt whose executor was stopped in order.</summary>
+    /// <summary>The code of an attempt whose executor shut down gracefully.</summary>
     public const string Stopped = "STOPPED";
 
-    /// <summary>The code of an attempt that was lost too soon after its claim to have begun.</summary>
+    /// <summary>The code of an attempt that was lost so soon after its claim that it can't have started.</summary>
     public const string Unbegun = "UNBEGUN";
 
-    /// <summary>The code of an attempt whose worker's lease has ended.</summary>
+    /// <summary>The code of an attempt whose worker's lease has expired.</summary>
     public const string WorkerLost = "WORKER_LOST";
 
-    /// <summary>The code of an attempt that gave its slot to a task of a higher priority.</summary>
+    /// <summary>The code of an attempt that gave up its slot to a task with a higher priority.</summary>
     public const string Preempted = "PREEMPTED";
 
-    /// <summary>The code of a task that is taken for the cause of its losses.</summary>
+    /// <summary>The code of a task that is considered the cause of the crashes that lost its attempts.</summary>
     public const string Poisoned = "POISONED";
 
-    /// <summary>A task is preempted at most so often.</summary>
+    /// <summary>The maximum number of times that a task is preempted.</summary>
     public const int PreemptionsMax = 3;
 
-    /// <summary>A task that lost so many different nodes or workers is POISONED, if the last loss came during its trial.</summary>
+    /// <summary>
+    /// A task that has been lost on this many different nodes or workers is POISONED, if the last loss happened during its trial.
+    /// </summary>
     public const int PlacesMax = 3;
 
-    // A worker may have the same ID after each crash, and a cluster may have only one or two nodes.
+    // The total also has a limit, because a worker may have the same ID after each crash, and a cluster may have only one or two nodes.
     private const int CountMax = 10;
 
-    /// <summary>How an attempt ends that an orderly stop has interrupted.</summary>
+    /// <summary>The failure of an attempt that was interrupted by a graceful shutdown.</summary>
     public static readonly TaskFailure Stop = new(Stopped, "The executor stopped.", true);
 
-    /// <summary>How a preempted attempt ends.</summary>
+    /// <summary>The failure of a preempted attempt.</summary>
     public static readonly TaskFailure Preemption = new(Preempted, "Stopped for a task of a higher priority.", true);
 
-    /// <summary>True where the task's next attempt may be preempted.</summary>
+    /// <summary>Returns true if the task's next attempt may be preempted.</summary>
     public static bool MayBePreempted(WorkflowCells cells, TaskDefinition task, int generation) =>
         task.Scheduling.IsPreemptible
         && cells.EndsOf(task.Index, generation).Count(static end => end.End is { Lost: true, Failure.Code: Preempted }) < PreemptionsMax;
 
-    /// <summary>Why the task is taken for the cause of its losses; null where it is not.</summary>
+    /// <summary>Returns the message with which the task must fail as POISONED, or null if it may be retried.</summary>
     public static string? WhyPoisoned(WorkflowCells cells, TaskDefinition task, int generation)
     {
         if (LossRecord.Of(cells, task.Index, generation) is not { HasFailedTrial: true, Places: var places }) return null;
@@ -54,7 +59,10 @@ internal static class Losses
             : $"The task lost its executor {places.Count} times.";
     }
 
-    /// <summary>How long the next attempt waits. A worker that stops each attempt at once must not keep the planner busy.</summary>
+    /// <summary>
+    /// Returns the delay before the next attempt. Without a delay, a worker that stops every attempt immediately would keep the planner
+    /// busy.
+    /// </summary>
     public static TimeSpan PauseOf(WorkflowCells cells, TaskDefinition task, int generation)
     {
         var beyond = task.Need.IsForWorker ? cells.EndsOf(task.Index, generation).Count(static end => end.End.Lost) - PlacesMax : 0;

@@ -5,16 +5,20 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Stores the logs and checkpoints of attempts.</summary>
+/// <summary>
+/// Stores the log entries and checkpoints (together called notes) that executors send for their attempts. An attempt's log is a ring of
+/// cells, so the newest page overwrites the oldest. Executors resend notes until they are acknowledged, so entries that are already stored
+/// are skipped.
+/// </summary>
 internal sealed class NoteCommits(ReplicaCall call, CellStore store, RunWriter writes)
 {
-    /// <summary>Bytes of all logs of a workflow.</summary>
+    /// <summary>The maximum size of all logs of a workflow.</summary>
     public const int OfWorkflowBytesMax = 16 << 20;
 
-    /// <summary>From here on, only the logs of attempts without a result are stored.</summary>
+    /// <summary>Above this size, only the logs of unsuccessful attempts are stored.</summary>
     public const int FailuresOnlyBytes = 12 << 20;
 
-    /// <summary>Stores the notes of an attempt that runs, and says so.</summary>
+    /// <summary>Stores the notes of a running attempt, and acknowledges what was stored.</summary>
     public void OnNotes(NodeId executor, AttemptNotes notes)
     {
         if (store.Find(notes.Attempt.Workflow) is not { Definition: { } definition } cells) return;
@@ -25,7 +29,7 @@ internal sealed class NoteCommits(ReplicaCall call, CellStore store, RunWriter w
         call.Send(executor, new AttemptNotesAck(notes.Attempt, notes.Source, next, version, !isStored));
     }
 
-    /// <summary>Stores the notes that come with an end.</summary>
+    /// <summary>Stores the notes that arrive with an attempt's outcome.</summary>
     public void OnEnded(WorkflowCells cells, NodeId executor, AttemptEnded ended)
     {
         if (ended.Notes is not { } notes) return;
@@ -43,8 +47,8 @@ internal sealed class NoteCommits(ReplicaCall call, CellStore store, RunWriter w
         return true;
     }
 
-    // Neither an earlier attempt nor the node that a worker has left may set a task back. False where the claim may yet move to the
-    // sender.
+    // Neither an earlier attempt nor a node that the worker has left may overwrite a newer checkpoint. Returns false if the checkpoint must
+    // be sent again, because the claim may still move to the sender.
     private bool TrySave(WorkflowCells cells, AttemptNotes notes, bool hasWorker)
     {
         if (notes.Version == 0) return true;
@@ -67,6 +71,8 @@ internal sealed class NoteCommits(ReplicaCall call, CellStore store, RunWriter w
         for (var dropped = Math.Max(0, notes.First - expected); left.Count > 0; dropped = 0)
         {
             var bytes = page.Entries.Sum(static entry => entry.Bytes);
+
+            // A page has consecutive entries from one source, so a gap or a new source starts a new page.
             if (dropped > 0 || page.Source != notes.Source || bytes >= LogPage.FullBytes)
                 (page, place, bytes) = (new LogPage(page.Next + dropped, 0, 0, []), (place + 1) % LogPage.RingSize, 0);
             for (; bytes < LogPage.FullBytes && left.TryDequeue(out var entry); bytes += entry.Bytes) page.Entries.Add(entry);

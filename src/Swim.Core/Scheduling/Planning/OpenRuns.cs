@@ -6,12 +6,13 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Finds the workflows that must be planned anew after a change of duties, a step in each turn. Those with attempts come at once, since
-/// they hold limits. Jobs that are not due soon come last. Design: docs/internals/state.md.
+/// Finds the open workflows that must be replanned after this node starts or takes over buckets. It scans one step per turn, so that a
+/// large backlog doesn't block the state loop. Workflows with running attempts come first, because they hold concurrency limits. Jobs that
+/// aren't due soon come last. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class OpenRuns(ReplicaCall call, CellStore store, Planner planner, Duties duties, RunTable runs)
 {
-    // Planning a workflow takes as long as passing over so many.
+    // Planning one workflow takes about as long as skipping this many.
     private const int PlanCost = 32;
     private const long SoonMs = 60_000;
 
@@ -24,7 +25,7 @@ internal sealed class OpenRuns(ReplicaCall call, CellStore store, Planner planne
 
     public bool IsStepDue => IsUnderWay && (_added is not null || call.IsTimerTurn);
 
-    /// <summary>True while it may still find ready tasks that the planner does not know of.</summary>
+    /// <summary>True while the scan may still find ready tasks that the planner doesn't know about.</summary>
     public bool IsFindingWork => _soon.IsUnderWay && _hasFoundNew;
 
     public void AddAll()
@@ -41,7 +42,7 @@ internal sealed class OpenRuns(ReplicaCall call, CellStore store, Planner planne
         _later.Add(bucket);
     }
 
-    /// <summary>Returns the workflows of the next step, each to be looked at as a whole.</summary>
+    /// <summary>Returns the workflows of the next step. All their tasks are marked for planning.</summary>
     public List<WorkflowId> TakeStep()
     {
         var found = new List<WorkflowId>();
@@ -66,11 +67,13 @@ internal sealed class OpenRuns(ReplicaCall call, CellStore store, Planner planne
 
     private static bool IsIn(BucketSet buckets, WorkflowId id) => buckets.Contains(Buckets.BucketOf(id.Place));
 
-    // What such a job waits for depends neither on the members nor on other workflows.
+    // A waiting job that was already planned here needs no replanning, unless it depends on other workflows. Its wait doesn't depend on the
+    // members.
     private bool IsUpToDate(WorkflowCells cells) =>
         DerivedRun.Of(cells).IsPlanned && cells is { AwaitsParent: false, SharesPlace: false } && !KeyKeeper.MayStop(cells);
 
-    // One that has ended has nothing to plan, and only a write opens it again, which has it planned anyhow.
+    // Returns true if the workflow must be planned. A finished workflow normally has nothing to plan. Only a write can reopen it, and a
+    // write triggers planning anyway.
     private bool Touch(WorkflowCells cells)
     {
         if (!call.Plans(cells)) return false;

@@ -21,10 +21,35 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Advances workflows: claims ready tasks against slot credits, and handles lost executors, retries and cancellation. It runs on the first
-/// acting owner and decides from the cells alone, so any owner can take over. Two simultaneous planners are safe, because the ranking of
-/// statuses and the fencing token resolve their conflicts.
+/// Advances workflows: it claims ready tasks against credits (free slots that executors have promised), and handles lost executors, retries
+/// and cancellation. It runs on a workflow's first acting owner and decides from the cells alone, so any owner can take over. Two
+/// simultaneous planners are safe, because the ranking of statuses and the fencing token resolve their conflicts.
 /// </summary>
+/// <remarks>
+/// The planner works in turns. A turn is a batch of inputs that ends with one log record, and has these steps:
+/// <list type="number">
+/// <item>Inputs write cells, which marks the affected tasks as touched in <c>RunState</c>. <c>PlannerInbox.OnMessage</c> delivers outcomes,
+/// heartbeats, credits and permits. On the periodic tick, <c>OnTick</c> finds claims that have timed out.</item>
+/// <item><c>PlanningWorklist.Plan</c> calls <c>Plan</c> for each changed workflow that this node plans.</item>
+/// <item><c>Advance</c> handles the workflow as a whole: replaced results, continuations and timeouts. It then calls <c>PlanTask</c> for
+/// each touched task.</item>
+/// <item><c>PlanTask</c> releases a finished task, cancels a stopped one, checks a running one (<c>CheckClaim</c>), starts a control task
+/// (<c>ControlFlowPlanner.Begin</c>), or queues a ready one (<c>ClaimGranter.Enqueue</c>).</item>
+/// <item><c>Advance</c> then starts pending compensations and reports a finished workflow. If a child workflow has finished, its parent
+/// advances too.</item>
+/// <item><c>PlanWaitingTasks</c> visits the tasks whose timers are due, and the queued tasks for which there is a credit. Each goes through
+/// <c>PlanTask</c> again, which now claims a dequeued task (<c>ClaimGranter.Claim</c>).</item>
+/// <item><c>ReadyTaskPipeline.EndTurn</c> sends the requests for credits and permits, and sets the next timer.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>The planner's memory is only a cache. Queues, timers and tracked claims can be rebuilt from the cells.</item>
+/// <item>Planning a task again is harmless, so a caller may touch a task whenever it might have changed.</item>
+/// <item>A turn's work is bounded. When the budget is exhausted, the remaining tasks stay touched, and the workflow is replanned in the
+/// next turn.</item>
+/// <item>A lost attempt is recorded before its task is retried, and an <c>at_most_once</c> task is never retried after a loss.</item>
+/// </list>
+/// </remarks>
 internal sealed class Planner
 {
     // Failure detection takes longer than this. If a younger claim is lost, another node already considered its executor dead.
@@ -101,7 +126,7 @@ internal sealed class Planner
             return;
         }
 
-        // Deriving the workflow's state would take scarce memory, and this turn has no budget left to use it.
+        // Deriving the workflow's state would use scarce memory, and this turn has no budget left to plan it anyway.
         if (_store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
         {
             _flow.Agenda.Soon(id);
@@ -120,7 +145,7 @@ internal sealed class Planner
     private void YieldKey(WorkflowCells cells)
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
-        // A workflow method may have begun on other owners, unless its rival is known to have.
+        // A workflow method may have started on other owners, so it yields only if the conflicting run is known to have started.
         if (run.Method is not null && _store.Find(holder)?.HasFirmEntry != true) return;
         _call.Outbox.Notify(new KeyYielded(cells.Id, holder));
         _writes.WriteStop(cells, StopCause.Cancelled);
@@ -162,7 +187,7 @@ internal sealed class Planner
         }
     }
 
-    // The turn is null unless the task has just been taken from the ready queue.
+    // `dequeued` is null unless the task has just been taken from the ready queue.
     private void PlanTask(WorkflowCells cells, RunState run, TaskDefinition task, Turn? turn)
     {
         if (cells.HasImpossibleStatus(task) || (run.Method is not null && !_methods.Follow(cells, run, task)))
@@ -173,6 +198,8 @@ internal sealed class Planner
 
         // A handler that returned a workflow has given up its slot and its limits.
         if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) Forget(cells, task.Index);
+
+        // The planner runs control tasks, such as loops and waits, itself. They need no executor.
         if (_flow.Follow(cells, run, task)) return;
         if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(cells, task.Index);
         else if (run.Stops(task)) Cancel(cells, run, task, null);
@@ -184,7 +211,7 @@ internal sealed class Planner
         if (mayBeHeld && !task.IsControl) UpdateLimits(cells, run, task);
     }
 
-    // An attempt holds its limits from its claim to its end. Between two attempts the task holds nothing.
+    // An attempt holds its limits from its claim until it finishes. Between two attempts, the task holds none.
     private void UpdateLimits(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         var (status, self) = (cells.StatusOf(task.Index), new TaskRef(cells.Id, task.Index));
@@ -195,7 +222,7 @@ internal sealed class Planner
         else if (!run.IsReady(task)) Waiting.Leave(self);
     }
 
-    /// <summary>The members changed: others may plan what this node planned, and may vote.</summary>
+    /// <summary>Handles a change of the member list, which can change the planners of buckets and the set of voters.</summary>
     public void OnPlacement()
     {
         Voter.OnPlacement();
@@ -228,7 +255,7 @@ internal sealed class Planner
         return touched;
     }
 
-    /// <summary>Plans the tasks whose timers are due, and claims queued tasks in order while there are slot credits.</summary>
+    /// <summary>Plans the tasks whose timers are due, and claims queued tasks in order while there are credits.</summary>
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
         Waiting.Refresh();
@@ -238,7 +265,8 @@ internal sealed class Planner
         {
             _methods.Wake();
 
-            // Timers go first for one step. Then urgent timers alternate with queued tasks, so that a burst of timers can't starve them.
+            // Timers go first, up to their budget. Then urgent timers alternate with queued tasks, so that a burst of timers can't starve
+            // the queue.
             var isLong = turns >= step;
             if (isLong) Waiting.EndStep();
             var turn = isLong && turns % 2 == 0 ? Waiting.TakeTurn() : null;
@@ -258,6 +286,8 @@ internal sealed class Planner
     private void Visit(WorkflowCells cells, RunState run, TaskRef next, Turn? turn)
     {
         using var holding = cells.TakeInHand();
+
+        // A negative task index stands for a timer of the whole workflow. See `ReplanQueue`.
         if (next.Task == Agenda.Timer && run.Method is { } method) run.Touch(method.Task.Index);
         if (cells.HasLostKey) YieldKey(cells);
 
@@ -308,7 +338,7 @@ internal sealed class Planner
             : null;
     }
 
-    // The attempt that is to begin now; null where the task waits, runs, or has just ended.
+    // Returns the attempt that should start now, or null if the task is waiting, is running or has just finished.
     private NextAttempt? NextAttemptOf(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         // This applies to a claimed task too: its arguments can't be resolved until the results of its dependencies have arrived.
@@ -326,7 +356,7 @@ internal sealed class Planner
     private TimeSpan RetryWaitOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         var longestMs = (long)(status.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
-        // A handler or a person may have asked for more than the longest backoff, which can even be zero.
+        // A handler or an operator may have requested more than the maximum backoff, which can even be zero.
         if ((task.Need.IsForHandler && status.Detail.Failure.Retryable) || cells.Root?.MayHave(CellKind.Intervention) == true)
             longestMs = Math.Max(longestMs, (long)_call.Settings.SleepMax.TotalMilliseconds);
         return TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
@@ -346,7 +376,7 @@ internal sealed class Planner
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         var claim = Claims.Watch(attempt, status);
         if (!claim.HandedBack) return Claims.IsLost(claim) ? Lose(cells, task, status, claim) : null;
-        // It was never begun: the same attempt goes to another slot.
+        // The attempt never started, so it gets another slot under the same number.
         if (Claims.Find(attempt)?.Ballot is not null) Majority.NoteEnded(attempt);
         return new NextAttempt(cells, task, status.Generation, status.Attempt);
     }
@@ -387,7 +417,7 @@ internal sealed class Planner
             var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = dueMs };
             var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _call.Self, Detail = detail };
             if (status.State is TaskState.Claimed or TaskState.Running) _writes.WriteStatus(cells.Id, task.Index, stamp, waits);
-            // A job that waits to retry gives way to one that has replaced it meanwhile.
+            // A job that is waiting to retry is superseded if another job has replaced it in the meantime.
             Keys.OnChanged(cells.Id);
             if (cells.HasReusableKey && cells.Run!.Stops(task)) return null;
         }
@@ -395,7 +425,8 @@ internal sealed class Planner
         return RetryAfter(pause, cells, task, status);
     }
 
-    // The reason is null where the whole workflow is cancelled.
+    // The reason is null if the whole workflow is cancelled. A running attempt is first asked to stop, and the task is cancelled when it
+    // has stopped.
     private void Cancel(WorkflowCells cells, RunState run, TaskDefinition task, TaskFailure? why)
     {
         var status = cells.StatusOf(task.Index);

@@ -5,15 +5,21 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Routes messages from executors, voters and other planners to the planner's components.</summary>
+/// <summary>
+/// Routes messages from executors, voters and other planners to the planner's components. Reports about attempts are stored only if this
+/// node may commit them, and executors resend them otherwise.
+/// </summary>
 internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties duties, DuePlans due)
 {
-    /// <summary>Ignores unrelated messages. Returns the workflows with new progress reports, which aren't stored in cells.</summary>
+    /// <summary>
+    /// Handles a message, or ignores it if it is unrelated. Returns the workflows with new progress reports, which aren't stored in cells.
+    /// </summary>
     public IReadOnlyCollection<WorkflowId> OnMessage(NodeId from, PeerMessage message)
     {
         switch (message)
         {
             case AttemptEnded ended when Commits(ended.Attempt):
+                // A success that can't be stored yet isn't acknowledged, but its attempt no longer needs its limits.
                 if (planner.Commits.Commit(from, ended))
                     call.Send(from, new AttemptEndedAck(ended.Attempt) { AwaitsHandler = planner.Commits.AwaitsHandler(ended) });
                 else if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) planner.Waiting.Gates.Vacate(ended.Attempt);

@@ -11,22 +11,31 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Answers tasks that were given results which no longer are the winners, as their workflow asks: a new generation of the task, open or
-/// FAILED. Two planners that answer the same write the same generation, of which one stands; terminal states within a generation stay.
+/// Applies a workflow's <c>on_winner_change</c> policy. After a partition, a merge can replace a result that a dependent task has already
+/// used. The dependent task then gets a new generation, which either runs again or is FAILED. Two planners that do this at once write the
+/// same generation, and one write wins. A final state never changes within its generation.
 /// </summary>
 internal sealed class ReplacedResults(ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority)
 {
     private readonly SortedSet<WorkflowId> _undecided = [];
 
-    /// <summary>Workflows to look at again: the budget was spent, or not all cells of the other side have come yet.</summary>
+    /// <summary>
+    /// The workflows to check again, because the turn's budget was exhausted or some cells from the other side of a partition haven't
+    /// arrived.
+    /// </summary>
     public IEnumerable<WorkflowId> Undecided => _undecided;
 
-    /// <summary>True when there is something to answer: also a workflow that had ended is then to be planned.</summary>
+    /// <summary>
+    /// Returns true if a task has used a replaced result and the policy requires action. Even a finished workflow must then be planned.
+    /// </summary>
     public static bool IsDue(WorkflowCells cells) =>
         cells.Run is { Phase: WorkflowPhase.Active } run && run.Definition.OnWinnerChange != WinnerChangePolicy.Accept
         && run.Definition.Tasks.Any(task => task.RecordsInputs && StaleInputs.OfTask(cells, run, task).Any());
 
-    /// <summary>Answers as far as the call's budget goes. Who used a task that runs again is answered when that has ended.</summary>
+    /// <summary>
+    /// Applies the policy as far as the turn's budget allows. The dependents of a task that runs again are handled after that task has
+    /// finished.
+    /// </summary>
     public void Answer(WorkflowCells cells)
     {
         if (_undecided.Count > 0) _undecided.Remove(cells.Id);
@@ -36,7 +45,7 @@ internal sealed class ReplacedResults(ReplicaCall call, CellStore store, RunWrit
     private void AnswerDue(WorkflowCells cells, RunState run, Comparisons due)
     {
         var undecided = new List<int>();
-        // An answer opens its task again, and what is open has no result to compare with.
+        // Applying the policy reopens the task, and an open task has no result for its dependents to compare with.
         while (!store.Budget.IsSpent && due.Take() is { } task)
         {
             if (cells.HasImpossibleStatus(task)) continue;
@@ -63,13 +72,14 @@ internal sealed class ReplacedResults(ReplicaCall call, CellStore store, RunWrit
         writes.WriteStatus(cells.Id, task.Index, stamp, next);
     }
 
-    // What a handler has returned is only in the children.
+    // A workflow that a handler has returned isn't in the task's definition, so the children must be checked too.
     private static bool RunsAtMostOnce(WorkflowCells cells, TaskDefinition task) => task.AtMostOnce || HasAtMostOnce(task.Flow.Body)
         || cells.ChildOf(task.Index)?.Tree().Any(static child => HasAtMostOnce(child.Definition!.Template ?? child.Definition)) == true;
 
     private static bool HasAtMostOnce(WorkflowDefinition? body) => body?.AllTasks.Any(static task => task.AtMostOnce) == true;
 
-    // Cells of the other side may be on their way: what is not seen yet, result and status that names it, may still be the winner.
+    // Cells from the other side may still be in transit. The result that the task used may still win until both that result and the next
+    // write, which is its status, have arrived.
     private bool IsKnown(WorkflowCells cells, TaskInput input) => input.Dot == default
         || (store.Find(cells.Bucket)?.Context is { } seen && seen.Contains(input.Dot)
             && seen.Contains(new Dot(input.Dot.Writer, input.Dot.Seq + 1)));

@@ -13,7 +13,10 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Writes what is known of a workflow and its tasks into their cells.</summary>
+/// <summary>
+/// Writes the cells of workflows and their tasks: submissions, children, statuses, results and stops. The planner and the command handlers
+/// use it, so that each kind of cell is written in one way.
+/// </summary>
 internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(call, store)
 {
     /// <summary>Writes a task's status, and notifies the host.</summary>
@@ -43,13 +46,13 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
     }
 
-    /// <summary>Notes who did something to a workflow, if that is known.</summary>
+    /// <summary>Records who submitted or cancelled a workflow, if the caller is known.</summary>
     public void WritePrincipal(WorkflowId workflow, CellKind kind, Principal? by)
     {
         if (by is not null) Write(new CellKey(workflow, kind, default), CellPayloads.Write(by.Write));
     }
 
-    /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
+    /// <summary>Writes a child workflow, with the namespace, acknowledgment level and voters of its parent.</summary>
     public void WriteChild(WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
     {
         var value = parent with { Key = "", Terms = null, Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
@@ -59,15 +62,16 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     }
 
     /// <summary>
-    /// A key becomes free with the tombstone of its workflow. Its children or their tombstones may still be here. This may end
-    /// the open record, so it comes before <see cref="WriteChild"/> and before any cell that names the child.
+    /// Removes what is left of an earlier child with the same ID. A key can be reused once its workflow has a tombstone, but that
+    /// workflow's children or their tombstones may still be stored. This method may close the open log record, so call it before
+    /// <see cref="WriteChild"/> and before writing any cell that refers to the child.
     /// </summary>
     public void DropEarlierUse(WorkflowId child)
     {
         if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket) return;
         if (bucket.Find(child) is { } held && EarlierChildren.Has(Call, held)) EarlierChildren.SetAside(Call, Store, [held]);
-        // A replay reads the pack first, so it has to be told that a tombstone there no longer counts.
-        // Timestamps aren't compared, because restamping can make such a tombstone newer than the workflow.
+        // A log replay reads the archive entry first, so the log must record that a tombstone in the archive no longer applies. Timestamps
+        // aren't compared, because restamping can make such a tombstone newer than the workflow.
         if (bucket.MustLoad(child.Place) || bucket.Forgotten.Find(child) is not null) Store.DropOutlived(bucket.Number, [child]);
     }
 
@@ -95,7 +99,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
     }
 
-    /// <summary>Notes for the history that an attempt succeeded without ending its task.</summary>
+    /// <summary>Records in the history that an attempt succeeded without finishing its task.</summary>
     public void WritePassed(WorkflowId workflow, int task, TaskStatus attempt, string why)
     {
         var key = CellPayloads.AttemptEndKey(task, attempt.Generation, attempt.Attempt, attempt.Detail.Executor);
@@ -110,7 +114,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         if (cells.Find(CellKind.Inputs, from) is { } cell) WriteInputs(to, result.Executor, RunPayloads.Inputs(cell).Inputs);
     }
 
-    /// <summary>Writes a result and the status that names it.</summary>
+    /// <summary>Writes a result and the SUCCEEDED status that refers to it.</summary>
     public void WriteSuccess(WorkflowId workflow, int task, ResultValue result, ReadOnlyMemory<byte> json, TaskStatusDetail detail)
     {
         var stamp = Tick();
@@ -125,8 +129,8 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         : [];
 
     /// <summary>
-    /// Writes a result after its chunks, and returns its dot. The caller writes the status that refers to it with the same timestamp, so
-    /// that results and statuses have the same order.
+    /// Writes a result after its chunks, and returns its dot (the unique ID of the write). The caller writes the status that refers to it
+    /// with the same timestamp, so that results and statuses have the same order.
     /// </summary>
     public Dot WriteResult(WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
     {

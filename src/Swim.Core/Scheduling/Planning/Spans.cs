@@ -8,7 +8,10 @@ using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Tells of what has ended, for a trace. The planner does it, so no message has to carry more.</summary>
+/// <summary>
+/// Notifies the host of finished attempts and workflows, which it exports as spans of a distributed trace. The planner reports them because
+/// it already has all the data, so no message needs extra fields.
+/// </summary>
 internal static class Spans
 {
     public static void OfAttempt(ReplicaCall call, WorkflowCells cells, NodeId executor, AttemptEnded ended)

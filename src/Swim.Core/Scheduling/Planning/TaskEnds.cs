@@ -11,15 +11,18 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Writes how tasks and attempts end  without a result.</summary>
+/// <summary>
+/// Writes the cells for tasks and attempts that finish without a result: cancellations, failures and lost attempts. For a failed attempt,
+/// it also applies the task's retry policy.
+/// </summary>
 internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writes)
 {
-    /// <summary>Most bytes of an error's message in a cell; it is cut there.</summary>
+    /// <summary>The maximum size of a stored error message. Longer messages are truncated.</summary>
     public const int ErrorMessageBytesMax = 4_096;
 
     private readonly MethodStatuses _methods = new(call, writes);
 
-    /// <summary>The task ends as CANCELLED: with its workflow, unless there is another reason.</summary>
+    /// <summary>Marks a task as CANCELLED. If no reason is given, the reason is that its workflow was stopped.</summary>
     public void Cancel(WorkflowCells cells, int task, TaskStatus? status, TaskFailure? why)
     {
         var stamp = writes.Tick();
@@ -32,10 +35,10 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         writes.WriteStatus(cells.Id, task, stamp, new TaskStatus(status?.Generation ?? 0, TaskState.Cancelled, status?.Attempt ?? 0, stamp, call.Self, detail));
     }
 
-    /// <summary>The task ends as FAILED after the attempt that <paramref name="status"/> names.</summary>
+    /// <summary>Marks a task as FAILED after the attempt in <paramref name="status"/>, without a retry.</summary>
     public void Fail(WorkflowId workflow, int task, TaskStatus status, string code, string message)
     {
-        // Only its own decision fails a workflow method.
+        // A workflow method fails only by its own decision. Any other failure blocks the run until it is retried.
         if (store.Find(workflow) is { Definition: { Kind: WorkflowKind.Method } definition } root && task == definition.Tasks.Count - 1)
         {
             _methods.Block(root, status.Generation, status.Attempt, new TaskFailure(code, message, false));
@@ -48,7 +51,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         writes.WriteStatus(workflow, task, stamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, stamp, call.Self, detail));
     }
 
-    /// <summary>The task fails before an attempt is claimed: its values cannot be made.</summary>
+    /// <summary>Fails a task before its attempt is claimed, because its arguments or conditions can't be evaluated.</summary>
     public void FailUnclaimed(WorkflowCells cells, TaskDefinition task, int generation, int attempt, TaskFailure failure)
     {
         writes.WriteInputs(new AttemptId(cells.Id, task.Index, generation, attempt, 0), NodeId.None, StaleInputs.Winners(cells, task));
@@ -56,11 +59,11 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         Fail(cells.Id, task.Index, status, failure.Code, failure.Message);
     }
 
-    // A control task goes on naming what it followed.
+    // The status of a control task must keep referring to its child workflow or wait.
     private static TaskStatusDetail KeptOf(TaskStatus? status) =>
         status?.IsControl == true ? status.Detail : TaskStatusDetail.Empty with { Executor = status?.Detail.Executor ?? NodeId.None };
 
-    /// <summary>An attempt has failed. Gives how long the task waits for its retry; null where it is FAILED.</summary>
+    /// <summary>Records a failed attempt. Returns the delay before the retry, or null if the task is now FAILED.</summary>
     public TimeSpan? FailAttempt(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report)
     {
         var (attempt, outcome) = report;
@@ -91,7 +94,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
     private static TimeSpan AskedWaitOf(AttemptOutcome outcome) =>
         new(Math.Min(outcome.Failure.RetryAfter.Ticks, WorkflowLimits.RetryAfterMax.Ticks));
 
-    // An older planner would count the snooze as a failure, so it is one for all while such a node is a member.
+    // An older planner would count a snooze as a failure, so all planners do that while such a node is a member.
     private bool MaySnooze(WorkflowCells cells, AttemptId attempt) => call.Placement.Lowest?.Meta.Level >= JobTerms.Level
         && cells.SnoozesOf(attempt.Task, attempt.Generation) < WorkflowLimits.SnoozesMax;
 
@@ -101,18 +104,20 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
         if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Run!.Stops(task)) return null;
         if (task.Retry.IsFinal(report.Outcome.Failure.Code)) return null;
+
+        // The jitter is derived from the task's idempotency key, so every planner computes the same delay.
         var key = task.Retry.JitterPercent == 0 ? 0 : TaskKeys.Of(cells, task.Index, report.Attempt.Generation);
         var asked = AskedWaitOf(report.Outcome);
         var capped = task.Retry.WaitAfter(failures, (long)asked.TotalMilliseconds, key);
-        // The cap keeps a foreign server from parking a task. A handler is the user's own code.
+        // The cap keeps a remote server from delaying a task indefinitely. A handler is the user's own code, so it may request more.
         return task.Need.IsForHandler && asked > capped ? asked : capped;
     }
 
-    // What the attempt was given is found by its token.
+    // The token is kept because it is the key to the attempt's recorded inputs.
     private static ulong TokenOf(WorkflowId workflow, int task, TaskStatus status) =>
         status.State is TaskState.Claimed or TaskState.Running ? ClaimedAttempt.Of(workflow, task, status).Token : 0;
 
-    /// <summary>The attempt ended without a result; the task may go on.</summary>
+    /// <summary>Records that an attempt was lost or interrupted. The task's status doesn't change, so the task can be retried.</summary>
     public void Lose(WorkflowId workflow, int task, TaskStatus status, NodeId executor, AttemptEndValue end)
     {
         var key = CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, executor);
@@ -124,7 +129,8 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         writes.Write(stamp, new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(timed));
     }
 
-    // Only a cluster in which every planner holds trials records it. The first release would drop the cell for it.
+    // The duration is recorded only if every member supports trials (see `LossRecord`). The first release would reject a cell with this
+    // field.
     private long? RunMsOf(ulong token, HlcTimestamp lost) => token != 0 && call.Placement.Lowest?.Meta.Level >= LanguageLevel.OfLongOperation
         ? Math.Max(0, lost.PhysicalMs - new HlcTimestamp(token).PhysicalMs)
         : null;

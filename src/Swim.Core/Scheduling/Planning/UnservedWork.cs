@@ -6,10 +6,13 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Notices ready tasks that no worker can run, as after a handler was renamed. Nothing fails: the worker may still come.</summary>
+/// <summary>
+/// Detects ready tasks that no worker can run, for example after a handler was renamed, and warns about them. The tasks don't fail, because
+/// a suitable worker may still connect.
+/// </summary>
 internal sealed class UnservedWork(ReplicaCall call, SlotQueue queue, Offers offers)
 {
-    /// <summary>A rollout or a restart of all workers is over by then.</summary>
+    /// <summary>The time before a missing worker is reported. It is long enough for a rollout or a restart of all workers.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private const int NoticesMax = 20;
@@ -19,13 +22,13 @@ internal sealed class UnservedWork(ReplicaCall call, SlotQueue queue, Offers off
     private Dictionary<TaskNeed, Lack> _lacks = [];
     private long _lookTicks = long.MinValue;
 
-    /// <summary>How many tasks wait for what nobody has served for <see cref="Patience"/>.</summary>
+    /// <summary>The number of tasks that need a worker which has been missing for at least <see cref="Patience"/>.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Names one such tool and the remedy; null if there is none.</summary>
+    /// <summary>A message that names one affected tool and the remedy, or null if there is none.</summary>
     public string? Report { get; private set; }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Periodically compares the queued tasks with the connected workers, and sends the warnings that are due.</summary>
     public void Tend()
     {
         if (call.Now.Ticks < _lookTicks || (queue.Count == 0 && _lacks.Count == 0)) return;

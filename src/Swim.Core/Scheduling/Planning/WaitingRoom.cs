@@ -10,7 +10,11 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning;
 
-/// <summary>All that stands between a ready task and its claim: its breaker, its limits, the queue, and the search for a slot.</summary>
+/// <summary>
+/// Holds the components in which a ready task waits before it is claimed: timers, pauses, circuit breakers, limits, the ready queue and the
+/// search for a free slot. It routes messages and ticks to them, and removes a task from all of them at once. <c>ClaimGranter</c> decides
+/// where each task waits.
+/// </summary>
 internal sealed class WaitingRoom
 {
     /// <summary>The kind of the timer that starts a turn when no input arrives.</summary>
@@ -52,7 +56,7 @@ internal sealed class WaitingRoom
 
     public Backlog Backlog { get; }
 
-    /// <summary>The tasks that wait for the time of their next attempt.</summary>
+    /// <summary>The timers of tasks and workflows, such as retry delays and timeouts.</summary>
     public Deadlines Retries { get; }
 
     public PausedTasks Paused { get; }
@@ -79,7 +83,7 @@ internal sealed class WaitingRoom
         FollowPauses();
     }
 
-    /// <summary>The workflow was deleted.</summary>
+    /// <summary>Removes the tasks of a deleted workflow.</summary>
     public void Forget(WorkflowId workflow) => Drop(Backlog.Take(workflow));
 
     private void Drop(IEnumerable<TaskRef> gone)
@@ -117,25 +121,30 @@ internal sealed class WaitingRoom
     /// <summary>Takes a task or workflow whose deadline has passed or whose limits have changed. Returns null if there is none.</summary>
     public TaskRef? TakeDue(bool isUrgentOnly) => Retries.TakeDue(isUrgentOnly) ?? Gates.TakeMoved() ?? Paused.TakeReleased();
 
-    /// <summary>Returns how many timers this turn may take. The steps of a burst are short, since a job needs several turns.</summary>
+    /// <summary>
+    /// Returns how many timers this turn may handle. During a burst of timers the steps are short, because each job needs several turns to
+    /// finish.
+    /// </summary>
     public int BeginStep()
     {
         _isInBurst = _isInBurst && Retries.NextTicks <= _call.Now.Ticks;
         if (!_isInBurst) return _call.Settings.StepWorkflows;
         if (!_call.IsTimerTurn) return 0;
 
-        // A step also takes as many as were added since the last, or a steady stream of short delays would fall ever further behind.
+        // A step also takes as many timers as were added since the last step. Otherwise, a steady stream of short delays would fall further
+        // and further behind.
         var added = Math.Clamp(Retries.Count - _timersAfterStep, 0, CatchUpSteps * _call.Settings.StepWorkflows);
         return Math.Max(1, _call.Settings.StepWorkflows / 4) + added;
     }
 
+    /// <summary>Records that this turn has used up its timer budget, which starts or continues a burst.</summary>
     public void EndStep()
     {
         if (_call.IsTimerTurn || !_isInBurst) _timersAfterStep = Retries.Count;
         _isInBurst = true;
     }
 
-    /// <summary>Takes the first queued task for which there is a slot credit. Returns null if there is none.</summary>
+    /// <summary>Takes the first queued task for which there is a credit. Returns null if there is none.</summary>
     public Turn? TakeTurn() => Queue.TakeNext(Credits);
 
     /// <summary>Removes the task from all queues, and releases its limits.</summary>
@@ -186,7 +195,7 @@ internal sealed class WaitingRoom
         if (pauses == _seenPauses && (pauses.Count == 0 || Offers.Version == _seenOffers)) return;
         var hasChanged = !pauses.Select(EffectOf).SequenceEqual(_seenPauses.Select(EffectOf));
         (_seenPauses, _seenOffers) = (pauses, Offers.Version);
-        // A task that has all of its permits may have lost its last worker.
+        // A throttled task that has all of its permits may have lost its last worker, so it is planned again.
         foreach (var passage in Gates.UnderThrottle.Where(one => hasChanged || one.Awaited is null)) Paused.Hold(passage.Terms, null);
         Paused.Release(pauses);
 

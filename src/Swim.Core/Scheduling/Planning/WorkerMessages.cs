@@ -3,18 +3,18 @@ using Swim.Core.Contract.Journals;
 
 namespace Swim.Core.Planning;
 
-/// <summary>What a dispatch says to the node of a worker.</summary>
-/// <param name="Group">The group whose credit was spent; 0 where the dispatch was made again from the cells.</param>
-/// <param name="Capabilities">What the worker must have, separated by spaces.</param>
-/// <param name="Namespace">That of the workflow.</param>
-/// <param name="Trace">As <see cref="SubmitCommand.Trace"/>.</param>
-/// <param name="Checkpoint">What an earlier attempt saved, as JSON; empty for nothing.</param>
+/// <summary>The part of a <c>Dispatch</c> that is only needed for a task that runs on a worker.</summary>
+/// <param name="Group">The worker group whose credit was spent, or 0 if the dispatch was rebuilt from the cells.</param>
+/// <param name="Capabilities">The capabilities that the worker must have, separated by spaces.</param>
+/// <param name="Namespace">The workflow's namespace.</param>
+/// <param name="Trace">The submitter's trace context, as in <see cref="SubmitCommand.Trace"/>.</param>
+/// <param name="Checkpoint">The JSON that an earlier attempt saved, or empty if there is none.</param>
 public sealed record WorkerTerms(long Group, string Capabilities, string Namespace, string Trace, ReadOnlyMemory<byte> Checkpoint)
 {
     /// <summary>The headers of the top-level workflow, as in <see cref="JobTerms.Headers"/>.</summary>
     internal ReadOnlyMemory<byte> Headers { get; init; }
 
-    /// <summary>What a workflow method is asked. It is null for a handler.</summary>
+    /// <summary>The request for a workflow method's next decision, or null for a handler.</summary>
     internal DecisionRequest? Decide { get; init; }
 
     /// <summary>This attempt's number among those that count toward the retry limit, from 1. It is 0 if the planner is too old.</summary>
@@ -28,10 +28,13 @@ public sealed record WorkerTerms(long Group, string Capabilities, string Namespa
         CountedAttempt == 0 ? null : Decide is null && CountedAttempt >= (MaxAttempts > 0 ? MaxAttempts : handlerAttempts);
 }
 
-/// <summary>An attempt that a worker runs, and how far it is.</summary>
+/// <summary>An attempt that a worker is running, and its latest progress.</summary>
 public readonly record struct HeldAttempt(AttemptId Attempt, TaskProgress? Progress);
 
-/// <summary>Workers that the sender has just heard run these attempts. Claims that name another node move to the sender.</summary>
+/// <summary>
+/// The heartbeat for attempts that run on the sender's connected workers. If a claim names another node, the planner moves it to the
+/// sender.
+/// </summary>
 public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt> Attempts) : PeerMessage
 {
     /// <inheritdoc/>
@@ -39,12 +42,13 @@ public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt
 }
 
 /// <summary>
-/// The answer to <see cref="AttemptsHeld"/> for an attempt that has a concurrency key. Its end frees the key, so the executor waits for a
-/// handler that goes on after it was told to stop. Repeated every second, so it also reaches a node that the worker has moved to.
+/// The reply to <see cref="AttemptsHeld"/> for an attempt that has a concurrency key. Finishing the attempt releases the key, so the
+/// executor waits for a handler that keeps running after it was told to stop. The message is repeated every second, so it also reaches a
+/// node that the worker has moved to.
 /// </summary>
 public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
 {
-    /// <summary>The language level that has it.</summary>
+    /// <summary>The language level that introduced this message.</summary>
     public const int Level = 3;
 
     /// <summary>True if a success counts for as long as the executor waits, so that it is known before the workflow continues.</summary>
@@ -57,13 +61,17 @@ public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
     public override bool IsForScheduler => true;
 }
 
-/// <summary>What an attempt has logged and saved, and no owner has stored yet. Sent again until one has.</summary>
-/// <param name="Attempt">Which one.</param>
-/// <param name="Source">Names this stay of the attempt on the sender; the numbers count within it.</param>
+/// <summary>
+/// The log entries and checkpoint of an attempt that no owner has stored yet. The executor resends them until they are acknowledged.
+/// </summary>
+/// <param name="Attempt">The attempt that wrote them.</param>
+/// <param name="Source">
+/// Identifies the period for which the attempt has been on the sending node. Entry and version numbers are relative to it.
+/// </param>
 /// <param name="First">The number of the first entry.</param>
-/// <param name="Entries">In their order.</param>
-/// <param name="Version">Of the checkpoint; 0 where there is none.</param>
-/// <param name="Checkpoint">JSON.</param>
+/// <param name="Entries">The log entries, oldest first.</param>
+/// <param name="Version">The checkpoint's version, or 0 if the message has no checkpoint.</param>
+/// <param name="Checkpoint">The checkpoint as JSON.</param>
 public sealed record AttemptNotes(
     AttemptId Attempt, ulong Source, long First, IReadOnlyList<LogEntry> Entries, long Version,
     ReadOnlyMemory<byte> Checkpoint) : PeerMessage
@@ -72,12 +80,15 @@ public sealed record AttemptNotes(
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
-/// <summary>Notes are on an owner's disk.</summary>
-/// <param name="Attempt">As in the notes.</param>
-/// <param name="Source">As in the notes.</param>
+/// <summary>Confirms that the log entries and checkpoint in an <c>AttemptNotes</c> message are on an owner's disk.</summary>
+/// <param name="Attempt">The attempt from that message.</param>
+/// <param name="Source">The source from that message.</param>
 /// <param name="Next">The number of the first entry that is not stored.</param>
-/// <param name="Version">As in the notes; 0 where their checkpoint is to be sent again.</param>
-/// <param name="IsLogFull">True: the workflow has room only for logs of failures. Keep the entries until the attempt ends.</param>
+/// <param name="Version">The checkpoint version from that message, or 0 if the checkpoint must be sent again.</param>
+/// <param name="IsLogFull">
+/// True if the workflow only has space left for the logs of failed attempts. The executor then keeps the entries until the attempt
+/// finishes.
+/// </param>
 public sealed record AttemptNotesAck(AttemptId Attempt, ulong Source, long Next, long Version, bool IsLogFull) : PeerMessage
 {
     /// <inheritdoc/>

@@ -4,12 +4,17 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Pools;
 
-/// <summary>Says what is missing for a task that no worker can run.</summary>
+/// <summary>
+/// Builds the messages that explain why no worker can run a task, such as a missing pool, handler, capability or MCP server. Where
+/// possible, they suggest a similar name.
+/// </summary>
 public static class PoolWords
 {
     private const int NamedMax = 16;
 
-    /// <summary>One or two sentences; null where some of <paramref name="groups"/> take such tasks.</summary>
+    /// <summary>
+    /// Describes in one or two sentences what is missing. Returns null if one of <paramref name="groups"/> can run the task.
+    /// </summary>
     public static string? Missing(TaskNeed need, IEnumerable<WorkerGroup> groups)
     {
         if (groups.Any(group => group.Slots > 0 && group.Meets(need))) return null;
@@ -30,10 +35,10 @@ public static class PoolWords
             : Lacking(need, ofTool);
     }
 
-    /// <summary>That a pool has <paramref name="tools"/>, and not the one that is needed.</summary>
+    /// <summary>Returns a message that says that the pool has <paramref name="tools"/>, but not the required handler.</summary>
     public static string Unknown(TaskNeed need, IEnumerable<string> tools) => NoSuchTool(need, tools).ToString();
 
-    /// <summary>The same, with what was probably meant.</summary>
+    /// <summary>Returns the same message as <c>Unknown</c>, with the suggested name as a separate value.</summary>
     public static Wording NoSuchTool(TaskNeed need, IEnumerable<string> tools)
     {
         var prefix = need.Pool + ":";
@@ -44,10 +49,10 @@ public static class PoolWords
         return new Wording($"No worker of the pool '{need.Pool}' has the task '{wrong}'; they have {known}.", meant);
     }
 
-    /// <summary>That an MCP server is needed which is none of <paramref name="pools"/>.</summary>
+    /// <summary>Returns a message that says that the required MCP server isn't among <paramref name="pools"/>.</summary>
     public static string UnknownServer(TaskNeed need, IEnumerable<string> pools) => NoSuchServer(need, pools).ToString();
 
-    /// <summary>The same, with what was probably meant.</summary>
+    /// <summary>Returns the same message as <c>UnknownServer</c>, with the suggested name as a separate value.</summary>
     public static Wording NoSuchServer(TaskNeed need, IEnumerable<string> pools)
     {
         var servers = pools.Where(WorkerTool.IsMcp).Select(ServerOf).Order(StringComparer.Ordinal).ToList();

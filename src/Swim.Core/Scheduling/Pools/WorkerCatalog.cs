@@ -2,20 +2,20 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Pools;
 
-/// <summary>All that the workers of the sender serve. Sent to each member until it is acknowledged.</summary>
-/// <param name="Epoch">The sender's boot counter.</param>
-/// <param name="Version">Grows with each change.</param>
-/// <param name="Groups">Ascending by number.</param>
+/// <summary>Lists the worker groups of the sending node. It is sent to each member until that member acknowledges it.</summary>
+/// <param name="Epoch">The sender's epoch, which increases each time that node starts.</param>
+/// <param name="Version">A number that increases with each change within the epoch.</param>
+/// <param name="Groups">The groups, ordered by number.</param>
 public sealed record WorkerCatalog(ulong Epoch, long Version, IReadOnlyList<WorkerGroup> Groups) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
-/// <summary>The sender has a catalog of the receiver.</summary>
-/// <param name="Epoch">The sender's boot counter: its next life has none.</param>
-/// <param name="CatalogEpoch">That of the catalog.</param>
-/// <param name="Version">That of the catalog.</param>
+/// <summary>Confirms that the sender has received a <c>WorkerCatalog</c>.</summary>
+/// <param name="Epoch">The sender's epoch. After a restart, the sender needs the catalog again.</param>
+/// <param name="CatalogEpoch">The epoch in the received catalog.</param>
+/// <param name="Version">The version of the received catalog.</param>
 public sealed record WorkerCatalogAck(ulong Epoch, ulong CatalogEpoch, long Version) : PeerMessage
 {
     /// <inheritdoc/>

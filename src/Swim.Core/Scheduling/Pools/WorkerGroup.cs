@@ -3,42 +3,49 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Pools;
 
-/// <summary>The workers of one node that serve a pool alike. Their slots are interchangeable, so credits are given by group.</summary>
-/// <param name="Number">From 1; never used again within a life of the node.</param>
-/// <param name="Pool">Which pool.</param>
-/// <param name="Tools">Whole names, in ordinal order.</param>
-/// <param name="Capabilities">In ordinal order.</param>
-/// <param name="IsInProcess">True for handlers in the node's own process: their attempts end with the node.</param>
+/// <summary>
+/// Describes the workers of one node that serve the same pool with the same handlers and capabilities. Their slots are interchangeable, so
+/// the node grants credits (promised free slots) for the group as a whole.
+/// </summary>
+/// <param name="Number">The group's number, from 1. It isn't reused until the node restarts.</param>
+/// <param name="Pool">The pool that the workers serve.</param>
+/// <param name="Tools">The full names of the handlers, in ordinal order.</param>
+/// <param name="Capabilities">The workers' capabilities, in ordinal order.</param>
+/// <param name="IsInProcess">True for handlers in the node's own process, whose attempts end when the node does.</param>
 public sealed record WorkerGroup(long Number, string Pool, string[] Tools, string[] Capabilities, bool IsInProcess)
 {
-    /// <summary>Most of <see cref="WorkerIds"/>.</summary>
+    /// <summary>The maximum number of entries in <see cref="WorkerIds"/>.</summary>
     public const int NamedMax = 16;
 
-    /// <summary>How many are connected; 0 for a while after the last has gone.</summary>
+    /// <summary>The number of connected workers. A group remains listed for a while after its last worker has gone.</summary>
     public int Workers { get; init; }
 
-    /// <summary>The slots of those that take tasks.</summary>
+    /// <summary>The total slots of the workers that are taking tasks.</summary>
     public int Slots { get; init; }
 
-    /// <summary>How many of them have a circuit breaker that is not closed.</summary>
+    /// <summary>The number of workers whose circuit breaker isn't closed.</summary>
     public int Tripped { get; init; }
 
-    /// <summary>The first of them.</summary>
+    /// <summary>The IDs of the first few workers.</summary>
     public IReadOnlyList<string> WorkerIds { get; init; } = [];
 
-    /// <summary>The JSON Schema of the arguments of each of <see cref="Tools"/>; empty where there is none.</summary>
+    /// <summary>
+    /// The JSON Schema of the arguments for each entry in <see cref="Tools"/>. An entry is empty if the handler has no schema.
+    /// </summary>
     public IReadOnlyList<string> Schemas { get; init; } = [];
 
-    /// <summary>The version of each of <see cref="Tools"/>. It is empty unless a workflow method has one above 1.</summary>
+    /// <summary>
+    /// The version for each entry in <see cref="Tools"/>. The list is empty unless a workflow method has a version above 1.
+    /// </summary>
     internal IReadOnlyList<int> Versions { get; init; } = [];
 
-    /// <summary>That of one tool; empty where there is none.</summary>
+    /// <summary>Returns the JSON Schema of a tool's arguments, or an empty string if there is none.</summary>
     public string SchemaOf(string tool) => Schemas.ElementAtOrDefault(Array.BinarySearch(Tools, tool, StringComparer.Ordinal)) ?? "";
 
-    /// <summary>True when they have a handler for the tool.</summary>
+    /// <summary>Returns true if the workers have a handler for the tool.</summary>
     public bool Has(string tool) => Array.BinarySearch(Tools, tool, StringComparer.Ordinal) >= 0;
 
-    /// <summary>True when they can run a task with that need.</summary>
+    /// <summary>Returns true if the workers have the handler and capabilities that a task needs.</summary>
     public bool Meets(TaskNeed need) => Meets(need.Tool, need.Capabilities);
 
     internal int VersionOf(string tool) => Versions.ElementAtOrDefault(Array.BinarySearch(Tools, tool, StringComparer.Ordinal));

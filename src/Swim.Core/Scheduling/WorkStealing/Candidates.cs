@@ -2,20 +2,26 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Credits;
 
-/// <summary>Where tasks with one wish may run, the best first. Those of one tier are equally good for the task.</summary>
+/// <summary>
+/// Ranks the nodes or worker groups that can run the tasks of one <c>SlotPreference</c>, best first. This is the locality-aware part of
+/// work stealing. Candidates are grouped into tiers by preferred capabilities, and then by distance from the task's home node. Candidates
+/// of one tier are equally good for the task, and those nearer to the planner are listed first.
+/// </summary>
 internal sealed class Candidates(IEnumerable<(Offer Offer, int Tier)> ordered)
 {
     private Dictionary<Offer, int>? _tiers;
 
     public (Offer Offer, int Tier)[] All { get; } = [.. ordered];
 
-    /// <summary>How many tasks have chosen among them by what was learned.</summary>
+    /// <summary>
+    /// How many tasks have been placed from this ranking with the <c>learned</c> strategy. The ranking is rebuilt after a few.
+    /// </summary>
     public int Uses { get; set; }
 
-    /// <summary>The nodes of the first tier.</summary>
+    /// <summary>The nodes of the best tier.</summary>
     public SortedSet<NodeId> BestNodes =>
         field ??= [.. All.TakeWhile(one => one.Tier == All[0].Tier).Select(static one => one.Offer.Source.Executor)];
 
-    /// <summary>Null for one that is no candidate.</summary>
+    /// <summary>Returns an offer's tier, where lower is better, or null if the offer isn't a candidate.</summary>
     public int? TierOf(Offer offer) => (_tiers ??= All.ToDictionary()).TryGetValue(offer, out var tier) ? tier : null;
 }

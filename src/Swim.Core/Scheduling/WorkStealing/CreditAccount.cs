@@ -5,17 +5,19 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Credits;
 
 /// <summary>
-/// A planner's account with one life of one executor: the slots that it was promised, used and gave back. The counters only grow.
+/// A planner's balance of work-stealing credits with one executor, for one epoch (process lifetime) of that executor. A credit is a free
+/// slot that the executor has promised to this planner. Both sides exchange running totals of the credits granted, used and returned, so a
+/// lost, repeated or late message is corrected by the next one. <c>SlotLedger</c> is the executor's side.
 /// </summary>
 internal sealed class CreditAccount(ulong epoch)
 {
-    /// <summary>What is not urgent is told at most so often: the queue is often empty for a moment.</summary>
+    /// <summary>The minimum interval between updates that aren't urgent, because the queue is often empty for only a moment.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    // After so long, and a round trip, neither an answer nor a slot that is being recalled is waited for.
+    // After this time plus a round trip, the planner stops waiting for a reply, or for a slot that is being recalled from another planner.
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(40);
 
-    // What was told is told again, in case it was lost: seldom where nothing is wanted.
+    // The last message is repeated in case it was lost: often while credits are missing, and rarely otherwise.
     private static readonly TimeSpan RefreshWanting = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RefreshContent = TimeSpan.FromSeconds(5);
 
@@ -27,67 +29,75 @@ internal sealed class CreditAccount(ulong epoch)
     private bool _isRecalled;
     private bool _isAwaited;
 
-    /// <summary>What the executor said last of its slots.</summary>
+    /// <summary>The executor's latest report about its other slots.</summary>
     public SlotLoad Load { get; set; }
 
-    /// <summary>Slots there that this planner could have.</summary>
+    /// <summary>The number of the executor's slots that this planner has or could get.</summary>
     public int Free => Available + Load.Spare;
 
-    /// <summary>True where <see cref="Settle"/> has put off telling something.</summary>
+    /// <summary>True if <see cref="Settle"/> has postponed an update that isn't urgent.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>Slots that were used.</summary>
+    /// <summary>The total number of credits that were spent on dispatches.</summary>
     public long Used { get; private set; }
 
-    /// <summary>Slots set aside, to be used or let go later.</summary>
+    /// <summary>The credits that are reserved for claims whose dispatch is waiting for votes or a quorum.</summary>
     public int Held { get; set; }
 
-    /// <summary>Slots in hand.</summary>
+    /// <summary>The credits that can be spent now.</summary>
     public int Available => (int)(_granted - Used - _returned) - Held;
 
-    /// <summary>True when nothing is in hand, and the executor was told that nothing is wanted.</summary>
+    /// <summary>True if the planner has no credits, and has told the executor that it wants none.</summary>
     public bool IsAtRest => Available == 0 && Held == 0 && _said is { Demand: 0, Reserve: 0 };
 
-    /// <summary>True while the executor believes that tasks wait.</summary>
+    /// <summary>True if the last message told the executor that tasks are waiting.</summary>
     public bool IsAsking => _said.Demand > 0;
 
-    /// <summary>Uses a slot; gives the count of used ones, this one included, or 0 when there is none.</summary>
+    /// <summary>Spends a credit. Returns the new total of used credits, or 0 if none is available.</summary>
     public long TryUse() => Available > 0 ? ++Used : 0;
 
-    /// <summary>False where a more urgent task waits for these slots: they were granted for one that has gone elsewhere.</summary>
+    /// <summary>
+    /// Returns false if a more urgent task is waiting for the executor's slots. The credits were then granted for a task that has since
+    /// gone elsewhere.
+    /// </summary>
     public bool MaySpendOn(Priority priority) => !(Load.Waiting < priority);
 
-    /// <summary>The executor promises slots, or asks for those that are not needed.</summary>
+    /// <summary>Records the executor's grant or recall of credits.</summary>
     public void OnGrant(Now now, CreditGrant grant)
     {
-        // The same slots are not waited for twice: whoever holds them may stand still.
+        // Only a real change restarts the timeout. The planner must not wait twice for the same spare slots, because their holder may have
+        // stalled.
         if (grant.Granted > _granted || grant.Load.Spare != Load.Spare) _newsTicks = now.Ticks;
         _granted = Math.Max(_granted, grant.Granted);
         _isRecalled |= grant.Recall;
         (_isAwaited, Load) = (false, grant.Load);
     }
 
-    /// <summary>True while the executor may still answer that tasks wait.</summary>
+    /// <summary>Returns true while the executor's reply to a new demand is outstanding and hasn't timed out.</summary>
     public bool IsAwaited(Now now, TimeSpan roundTrip) => _isAwaited && IsFresh(now, roundTrip);
 
-    /// <summary>How many of its <paramref name="slots"/> may be in hand in a moment.</summary>
+    /// <summary>
+    /// Estimates how many of the executor's <paramref name="slots"/> this planner will have soon. All of them count until the executor has
+    /// replied or timed out.
+    /// </summary>
     public int Expected(Now now, int slots, TimeSpan roundTrip) =>
         !IsAsking || IsAwaited(now, roundTrip) ? slots : IsFresh(now, roundTrip) ? Free : Available;
 
     /// <summary>
-    /// Gives back what is neither needed nor liked in reserve, and all that is in hand if the executor asked for it. Gives what to tell
-    /// the executor; null when it knows enough. One of many that are asked is told again <paramref name="seldom"/> times less often.
+    /// Gives back the credits beyond the planner's need and reserve, or all available credits after a recall or if a more urgent task is
+    /// waiting. Returns the message to send, or null if the executor is up to date. An unchanged demand is repeated
+    /// <paramref name="seldom"/> times less often, to limit the traffic when many executors are asked.
     /// </summary>
     public CreditDemand? Settle(Now now, ulong plannerEpoch, Wanted wanted, int seldom)
     {
         var (waiting, reserve, bids) = wanted;
         var isOutbid = bids is [var best, ..] && !MaySpendOn(best.Precedence.Priority);
         _returned += Math.Max(0, Available - (_isRecalled || isOutbid ? 0 : waiting + reserve));
-        // The executor counts what is set aside against the first bid.
+        // The executor counts reserved credits against the first bid, so that bid is increased to make up for them.
         if (bids is [var first, ..]) bids[0] = first with { Count = first.Count + Held };
         var demand = new CreditDemand(plannerEpoch, epoch, waiting + Held, reserve, Used, _returned) { Bids = bids };
         IsBehind = Differs(demand);
-        // A recall is answered also where there is nothing to give back: a word of ours may have been lost.
+        // A recall gets a reply even if there is nothing to give back, because an earlier message may have been lost.
         var isDue = _isRecalled || IsUrgent(demand) || (IsBehind && now.Since(_saidTicks) >= Pause);
         if (!isDue && !IsStale(now, waiting + reserve, seldom)) return null;
         if (!IsAsking && waiting > 0) (_isAwaited, _newsTicks) = (true, now.Ticks);
@@ -106,7 +116,7 @@ internal sealed class CreditAccount(ulong epoch)
         || TopOf(demand).Priority < TopOf(_said).Priority
         || (TopOf(demand) is { Priority: Priority.Critical } top && top.Count > TopOf(_said).Count);
 
-    // That the queue has moved on is told only to an executor that took part in it.
+    // Progress in the queue is reported only to an executor whose credits were used for it.
     private bool Differs(CreditDemand demand) =>
         demand.Demand != _said.Demand || demand.Bids.Count != _said.Bids.Count || TopOf(demand) != TopOf(_said)
         || (demand.Used != _said.Used && demand.Bids.Count > 0);
@@ -118,5 +128,7 @@ internal sealed class CreditAccount(ulong epoch)
     }
 }
 
-/// <summary>What a planner wants of an offer: slots for tasks that wait, slots in reserve, and who waits.</summary>
+/// <summary>
+/// The credits that a planner wants from one executor: for waiting tasks, and as a reserve. The bids describe the waiting tasks.
+/// </summary>
 internal readonly record struct Wanted(int Waiting, int Reserve, Bid[] Bids);

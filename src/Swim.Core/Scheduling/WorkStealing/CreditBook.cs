@@ -5,23 +5,54 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Credits;
 
-/// <summary>The slots that executors promised this planner: a claim is written only against one in hand.</summary>
+/// <summary>
+/// The planner's side of locality-aware work stealing. Idle nodes offer credits (promises of free slots) to planners that have a backlog,
+/// and a task gets its node only when a credit is spent on it. This class holds the credits that the planner has received, and chooses the
+/// best one for each task. Design: docs/internals/execution.md.
+/// </summary>
+/// <remarks>
+/// In classic work stealing, an idle node polls others for tasks. It would rarely find the one planner with a queue, so here the planner
+/// advertises its backlog, and idle nodes respond:
+/// <list type="number">
+/// <item>Tasks that can use the same slots wait in one line of the <c>ReadyQueue</c>. <c>SlotOfferTable.RankingFor</c> ranks the nodes or
+/// worker groups that can serve the line by locality.</item>
+/// <item><c>LocalitySearch.Widen</c> selects the best few candidates, and <c>BacklogAdvertiser.Flush</c> sends each of them a
+/// <c>CreditDemand</c>.</item>
+/// <item>An executor with free slots grants them to the planners whose tasks come first (<c>SlotLedger.Grant</c>). Its <c>CreditGrant</c>
+/// arrives in <c>OnGrant</c>.</item>
+/// <item>While more tasks are waiting than those candidates can take, the search widens to more distant ones.</item>
+/// <item><c>HasCreditFor</c> lets the line's first task leave the queue. <c>Choose</c> picks a credit of the best tier, and <c>TryUse</c>
+/// spends it on the dispatch. A task that runs away from its home node counts as stolen.</item>
+/// <item><c>CreditAccount.Reconcile</c> gives back unneeded credits, except for a small reserve that lets the next task start at once. An
+/// executor recalls that reserve when another planner has waiting tasks.</item>
+/// <item>If no candidate has a free slot, <c>PreemptionRequester</c> asks one executor to stop an attempt with a lower priority.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>A waiting task isn't bound to any node, so stealing never has to move one.</item>
+/// <item>A planner never spends more credits than it was granted, and an executor grants only slots that are free.</item>
+/// <item>A credit of a worse tier is spent only if the better tiers can't be expected to take all waiting tasks.</item>
+/// <item>Credits are only in memory, and end with the epoch of either node. An executor that has no slot for a dispatch hands it back, so a
+/// stale credit only costs time.</item>
+/// </list>
+/// </remarks>
 internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demands)
 {
+    // The offers that may have available credits. An offer without any is removed lazily, in BestTier.
     private readonly HashSet<Offer> _inHand = [];
     private readonly Queue<ulong> _favoured = [];
     private long _turns;
 
     public ToolTimes Times { get; } = new();
 
-    /// <summary>True when a slot is in hand that the next task of the line should take.</summary>
+    /// <summary>Returns true if there is a credit that the line's next task should use now, instead of waiting for a better one.</summary>
     public bool HasFor(SlotQueue.Line line) => _inHand.Count > 0 && demands.SearchOf(line) is var search
         && BestTier(search.Candidates, line.First.Order.Priority) is { } tier && search.Allows(call.Now, tier);
 
-    /// <summary>The fairness key for which the next of the credits that just came was granted, if any.</summary>
+    /// <summary>Returns the next fairness key for which the latest credits were granted, or null if there is none.</summary>
     public ulong? TakeFavoured() => _favoured.TryDequeue(out var key) ? key : null;
 
-    /// <summary>Whose slot a task gets, of those in hand. There must be one.</summary>
+    /// <summary>Chooses the slot for a task among the available credits of the best tier. At least one such credit must exist.</summary>
     public SlotSource Choose(ulong taskHash, SlotWish wish, Priority priority, (NodeId Executor, long Group)? preferred = null)
     {
         var candidates = offers.For(wish);
@@ -41,10 +72,10 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
         return chosen.Source;
     }
 
-    /// <summary>Uses a slot; gives the count of used ones, this one included, or 0 when there is none.</summary>
+    /// <summary>Spends a credit. Returns the new total of used credits, or 0 if none is available.</summary>
     public long TryUse(SlotSource slot) => Touch(slot)?.TryUse() ?? 0;
 
-    /// <summary>Sets a slot aside, to be used or let go later; false when there is none.</summary>
+    /// <summary>Reserves a credit for a dispatch that must wait. Returns false if none is available.</summary>
     public bool TryHold(SlotSource slot)
     {
         if (Touch(slot) is not { Available: > 0 } account) return false;
@@ -52,20 +83,20 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
         return true;
     }
 
-    /// <summary>Uses a slot that was set aside; as <see cref="TryUse"/>.</summary>
+    /// <summary>Spends a reserved credit, and returns the same as <see cref="TryUse"/>.</summary>
     public long UseHeld(SlotSource slot)
     {
         Unhold(slot);
         return TryUse(slot);
     }
 
-    /// <summary>A slot that was set aside is free again; nothing where its account has ended.</summary>
+    /// <summary>Makes a reserved credit available again. Does nothing if the offer no longer exists.</summary>
     public void Unhold(SlotSource slot)
     {
         if (Touch(slot) is { } account) account.Held = Math.Max(0, account.Held - 1);
     }
 
-    /// <summary>An executor promises slots, or asks for some back.</summary>
+    /// <summary>Records an executor's grant or recall of credits.</summary>
     public void OnGrant(NodeId executor, CreditGrant grant)
     {
         if (grant.PlannerEpoch != call.Placement.Epoch) return;
@@ -74,9 +105,10 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
         foreach (var key in grant.Keys) _favoured.Enqueue(key);
     }
 
-    /// <summary>Forgets the credits of offers that are no more.</summary>
+    /// <summary>Discards the credits of offers that no longer exist.</summary>
     public void Tend() => _inHand.RemoveWhere(offer => offers.Find(offer.Source) != offer);
 
+    // Sending a short handler to another node would cost more than running it, so it prefers the planner's own process.
     private Offer? OwnForBrief(List<Offer> equals, SlotWish wish) =>
         wish is { Strategy: Strategy.Ring, Home: null } && Times.IsBrief(wish.Need.Tool)
             ? equals.Find(offer => offer.Source.Executor == call.Self && offer.Group is { IsInProcess: true })
@@ -101,7 +133,7 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
         return best;
     }
 
-    // The account is about to change.
+    // The caller is about to change the account, so the offer is marked for the next update to its executor.
     private CreditAccount? Touch(SlotSource slot)
     {
         if (offers.Find(slot) is not { } offer) return null;

@@ -7,24 +7,26 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Credits;
 
 /// <summary>
-/// Tells executors what this planner wants of them: slots for the tasks that wait, and some in reserve, so that a ready task starts at
-/// once. All planners together like one in reserve for each slot. Offers that nothing is wanted of cost nothing.
+/// Advertises a planner's backlog to executors, so that idle ones can steal its tasks by granting credits (promises of free slots). It
+/// requests credits for the waiting tasks, and a small reserve so that a ready task can start at once. The reserves of all planners add up
+/// to one credit per slot. An executor from which nothing is wanted gets no messages. <c>WorkStealingScheduler</c> describes the protocol.
 /// </summary>
 internal sealed class Demands(ReplicaCall call, CellStore store, Offers offers, SlotQueue queue)
 {
     private const int ReserveMax = 256;
 
-    // So many offers are looked after with each change of the queue, and more of them once a period.
+    // Up to this many executors are updated on every change of the queue. If more are being asked, they are updated periodically.
     private const int FewMax = 8;
 
-    // What was said is said again after a few seconds at most, however many are asked: it may have been lost.
+    // A demand may have been lost, so it is repeated within a few seconds, however many executors are being asked.
     private const int SeldomMax = 8;
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan WorkersReserved = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<SlotQueue.Line, Search> _searches = [];
 
-    // All of which credits are wanted or in hand; those that are asked; those to look after in this call.
+    // _active has the offers whose credits are wanted or held, _asked those that were told of waiting tasks, and _due those to update in
+    // this turn.
     private readonly HashSet<Offer> _active = [];
     private readonly HashSet<Offer> _asked = [];
     private readonly HashSet<Offer> _due = [];
@@ -35,10 +37,10 @@ internal sealed class Demands(ReplicaCall call, CellStore store, Offers offers, 
     private long _sweepDue;
     private bool _isBehind;
 
-    /// <summary>True where something may have to be said soon, also without an input.</summary>
+    /// <summary>True if a message may become due soon, even if no input arrives.</summary>
     public bool IsUnsettled { get; private set; }
 
-    /// <summary>Follows the members.</summary>
+    /// <summary>Applies changes of members and workers. A change of the offers restarts all searches.</summary>
     public void Follow()
     {
         if (!ReferenceEquals(_placement, call.Placement)) OnPlacement(_placement = call.Placement);
@@ -50,13 +52,13 @@ internal sealed class Demands(ReplicaCall call, CellStore store, Offers offers, 
     public Search SearchOf(SlotQueue.Line line) =>
         _searches.GetValueOrDefault(line) ?? (_searches[line] = new Search(line, offers.For(line.Key), offers.Distances));
 
-    /// <summary>Its account has changed.</summary>
+    /// <summary>Marks an offer whose account has changed, so that the next flush updates its executor.</summary>
     public void Touch(Offer offer) => _due.Add(offer);
 
-    /// <summary>What has changed in the queue must be told in this call.</summary>
+    /// <summary>Makes the next flush send the changes in the queue, without waiting for the update interval.</summary>
     public void Hurry() => _askedDue = 0;
 
-    /// <summary>Tells executors what they do not know yet.</summary>
+    /// <summary>Widens the searches where necessary, and sends each executor the demand that it doesn't know yet.</summary>
     public void Tell()
     {
         IsUnsettled = false;
@@ -129,7 +131,8 @@ internal sealed class Demands(ReplicaCall call, CellStore store, Offers offers, 
         _isBehind |= offer.Account.IsBehind;
     }
 
-    // Until the cluster uses priorities, planners may be in it whose tasks do not age. They must not be outbid.
+    // Until the cluster's language level has priorities, it may have planners whose tasks don't age. All bids are then normal, so that
+    // those planners aren't outbid.
     private Bid[] BidsFor(Offer offer)
     {
         if (call.Placement.LevelOf(offer.Source.Executor) < Scheduling.Level) return [];
@@ -137,7 +140,8 @@ internal sealed class Demands(ReplicaCall call, CellStore store, Offers offers, 
         return Array.ConvertAll(offer.Bids(), static bid => bid with { Precedence = bid.Precedence with { Priority = Priority.Normal } });
     }
 
-    // Half of a node's slots for its own planner, and all of them where there is no other; the rest for those whose neighbour it is.
+    // Sets the reserves. Half of a node's slots are for its own planner, or all of them if it is alone. The other half is shared by the
+    // planners that have the node as a neighbor.
     private void OnPlacement(Placement placement)
     {
         offers.Follow(placement);

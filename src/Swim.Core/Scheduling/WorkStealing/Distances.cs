@@ -3,20 +3,23 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Credits;
 
-/// <summary>The round-trip times from this node to the others.</summary>
+/// <summary>
+/// The measured round-trip times from this node to the other members. Work stealing uses them to ask nearer nodes first, and to decide how
+/// long to wait for a reply.
+/// </summary>
 internal sealed class Distances
 {
-    // Below this, differences are the noise of busy machines.
+    // Differences below this time are only the noise of busy machines.
     private static readonly TimeSpan Near = TimeSpan.FromMilliseconds(8);
     private readonly Dictionary<NodeId, (TimeSpan Latest, TimeSpan Before)> _measured = [];
 
-    /// <summary>The shorter of the last two; zero until there is one.</summary>
+    /// <summary>Returns the shorter of the last two round trips, or zero if none was measured.</summary>
     public TimeSpan To(NodeId node) => _measured.TryGetValue(node, out var two) && two.Latest < two.Before ? two.Latest : two.Before;
 
-    /// <summary>0 for near nodes, and one more for each doubling.</summary>
+    /// <summary>Returns 0 for a near node, and one more for each doubling of the round-trip time.</summary>
     public int StepOf(NodeId node) => BitOperations.Log2((ulong)(2 * To(node).Ticks / Near.Ticks));
 
-    /// <summary>True where that changes the node's step.</summary>
+    /// <summary>Records a round trip. Returns true if that changes the node's distance class.</summary>
     public bool Note(NodeId node, TimeSpan took)
     {
         var before = StepOf(node);

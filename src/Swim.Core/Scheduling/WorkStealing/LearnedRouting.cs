@@ -1,19 +1,28 @@
 namespace Swim.Core.Planning.Credits;
 
-/// <summary>The strategy <c>learned</c>: avoids the offers at which a tool has cost clearly more than at the cheapest.</summary>
+/// <summary>
+/// Implements the placement strategy <c>learned</c>, which avoids the nodes or workers on which a tool has cost clearly more than on the
+/// cheapest. The costs come from each offer's <c>ToolCostEstimator</c>. An avoided offer still gets an occasional task, to find out whether
+/// it has recovered.
+/// </summary>
 internal static class LearnedRouting
 {
-    /// <summary>After so many tasks, a planner thinks anew whom to ask first.</summary>
+    /// <summary>The number of tasks after which a planner ranks the candidates again.</summary>
     public const int TurnsOfOrder = 16;
 
     private const int PassedOverMax = 500;
     private const double Margin = 1.2;
 
-    /// <summary>Those that are asked last. One that was passed over for long is not among them: it may have recovered.</summary>
+    /// <summary>
+    /// Returns the offers to ask last. An offer that has been passed over for a long time isn't included, because it may have recovered.
+    /// </summary>
     public static HashSet<Offer> Avoided(List<Offer> offers, string tool, long turn) =>
         [.. Expensive(offers, tool).Where(offer => !IsStale(offer, turn))];
 
-    /// <summary>Those of the credits in hand among which the task chooses.</summary>
+    /// <summary>
+    /// Returns the offers, among those with credits, from which the task may choose. An expensive offer that is due for another try is
+    /// returned alone.
+    /// </summary>
     public static IEnumerable<Offer> Choice(List<Offer> offers, string tool, long turn)
     {
         var expensive = Expensive(offers, tool).ToList();

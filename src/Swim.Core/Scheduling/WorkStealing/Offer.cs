@@ -4,37 +4,38 @@ using Swim.Core.Pools;
 namespace Swim.Core.Planning.Credits;
 
 /// <summary>
-/// A planner's dealings with the slots of one node, or of one group of its workers. It lasts as long as those: the executor keeps the
-/// same counters.
+/// A source of slots for work stealing, as one planner sees it: a node's own slots, or one group of its workers. It has the planner's
+/// credit account, and the lines of waiting tasks that want these slots. It must live exactly as long as the slots do, because the executor
+/// keeps matching counters.
 /// </summary>
 internal sealed class Offer(SlotSource source)
 {
     public SlotSource Source => source;
 
-    /// <summary>Null for the node's own slots.</summary>
+    /// <summary>The worker group, or null for the node's own slots.</summary>
     public WorkerGroup? Group { get; set; }
 
-    /// <summary>How many it has; 0 while its node takes no tasks.</summary>
+    /// <summary>The total number of slots, or 0 while the node takes no tasks.</summary>
     public int Slots { get; set; }
 
     public CreditAccount Account { get; } = new(source.Epoch);
 
-    /// <summary>The lines that it is asked for.</summary>
+    /// <summary>The lines of the ready queue whose search includes this offer.</summary>
     public HashSet<SlotQueue.Line> Lines { get; } = [];
 
-    /// <summary>How many credits are liked in hand without a task, and until when.</summary>
+    /// <summary>How many credits the planner wants to keep without having a task for them, and until when.</summary>
     public (int Count, long UntilTicks) Reserve { get; set; }
 
-    /// <summary>The planner's count of tasks when it was given its last.</summary>
+    /// <summary>The planner's count of placed tasks when this offer last received one.</summary>
     public long LastTurn { get; set; }
 
-    /// <summary>What the planner has learned of it.</summary>
+    /// <summary>The cost of each tool on these slots, for the <c>learned</c> strategy.</summary>
     public ToolCosts Costs => field ??= new();
 
-    /// <summary>How many tasks could start there at once.</summary>
+    /// <summary>The number of waiting tasks that could start on these slots at once.</summary>
     public int Waiting => Lines.Count == 0 ? 0 : Math.Min(Slots, Lines.Sum(static line => line.Count));
 
-    /// <summary>What waits for it, the most urgent first.</summary>
+    /// <summary>Summarizes the tasks that are waiting for these slots, most urgent first.</summary>
     public Bid[] Bids()
     {
         if (Lines.Count == 0) return [];

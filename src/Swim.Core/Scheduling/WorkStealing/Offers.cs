@@ -6,7 +6,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Credits;
 
-/// <summary>The nodes and groups of workers that a planner knows, and which of them suit a wish.</summary>
+/// <summary>
+/// All the nodes and worker groups that could take a planner's tasks, each as a <c>SlotOffer</c>. For each kind of task, it ranks the
+/// suitable ones by locality, which gives the order in which work stealing asks them for slots.
+/// </summary>
 internal sealed class Offers
 {
     private const int RememberedMax = 4_096;
@@ -17,18 +20,21 @@ internal sealed class Offers
     private Placement _placement = null!;
     private long _turn;
 
-    /// <summary>What the members said last of their workers.</summary>
+    /// <summary>The latest worker catalog of each member.</summary>
     public PoolDirectory Directory { get; private set; } = PoolDirectory.Empty;
 
     public Distances Distances { get; } = new();
 
-    /// <summary>Grows when others may run tasks than before.</summary>
+    /// <summary>A number that increases whenever the set of usable offers may have changed.</summary>
     public long Version { get; private set; }
 
-    /// <summary>The nodes with slots: this one, then by zone and region. Within those each planner begins with another.</summary>
+    /// <summary>
+    /// The nodes that have slots: this node first, and then by zone and region. Within each group, every planner starts at a different
+    /// node, which spreads the load.
+    /// </summary>
     public IEnumerable<Offer> Nodes => Nearest(_placement.Executors).Select(OfNode);
 
-    /// <summary>A member says which workers it has.</summary>
+    /// <summary>Records a member's catalog of its workers.</summary>
     public void OnCatalog(NodeId node, WorkerCatalog catalog)
     {
         var before = UsableOn(node).ToList();
@@ -42,7 +48,9 @@ internal sealed class Offers
         if (Distances.Note(node, took)) _matches.Clear();
     }
 
-    /// <summary>The members changed. An offer ends only with its node's epoch: new counters would not fit the executor's.</summary>
+    /// <summary>
+    /// Applies a change of the members. An offer is kept until its node's epoch ends, because new counters wouldn't match the executor's.
+    /// </summary>
     public void Follow(Placement placement)
     {
         (_placement, Directory) = (placement, Directory.Within(placement));
@@ -57,7 +65,7 @@ internal sealed class Offers
         Renew();
     }
 
-    /// <summary>The offer, or null where it is no more.</summary>
+    /// <summary>Returns the offer for a source of slots, or null if it no longer exists.</summary>
     public Offer? Find(SlotSource source)
     {
         var (node, _, group) = source;
@@ -65,7 +73,9 @@ internal sealed class Offers
         return offer?.Source == source ? offer : null;
     }
 
-    /// <summary>Where a task with that wish may run; the same object until that changes.</summary>
+    /// <summary>
+    /// Ranks the offers that can run a task with this preference. The same object is returned until the ranking may have changed.
+    /// </summary>
     public Candidates For(SlotWish wish)
     {
         if (_matches.TryGetValue(wish, out var known)) return known;
@@ -78,19 +88,26 @@ internal sealed class Offers
             let node = offer.Source.Executor
             let distance = wish.Home is { } home ? _placement.Between(home, node) : Locality.Node
             where distance <= wish.Locality
+            // Each preferred capability that an offer is missing outweighs any distance from the home node.
             let tier = (liked.Count(word => !Has(offer, word)) * ((int)Locality.Any + 1)) + (int)distance
             orderby tier, avoided.Contains(offer), _placement.Between(_placement.Self, node), Distances.StepOf(node)
             select (offer, tier));
     }
 
-    /// <summary>A task with that wish had that turn. Now and then, what was learned changes whom its like asks first.</summary>
+    /// <summary>
+    /// Records that a task was placed with the <c>learned</c> strategy. Every few tasks, the ranking is discarded, so that it reflects the
+    /// latest costs.
+    /// </summary>
     public void Reorder(SlotWish wish, long turn)
     {
         _turn = turn;
         if (++For(wish).Uses >= LearnedRouting.TurnsOfOrder) _matches.Remove(wish);
     }
 
-    /// <summary>The first node from that place on the ring that suits a wish without a home best; none where no node does.</summary>
+    /// <summary>
+    /// Returns a task's home node: the first node of the best tier on the ring, starting at the given position. The preference must have no
+    /// home yet. Returns <c>NodeId.None</c> if no node can run the task.
+    /// </summary>
     public NodeId HomeOf(SlotWish wish, ulong place)
     {
         var best = For(wish).BestNodes;
@@ -98,7 +115,7 @@ internal sealed class Offers
         return _placement.Map.Next(place, best.Contains) is var home && home != NodeId.None ? home : best.Min;
     }
 
-    // If all workers are too old, one of them gets the attempt. Its refusal blocks the run, and names the cause.
+    // If all workers are too old, one of them still gets the attempt. Its rejection blocks the run, and shows the user the cause.
     private static List<Offer> NewEnough(List<Offer> all, SlotWish wish) =>
         wish.Version > 1 && all.FindAll(offer => offer.Group?.VersionOf(wish.Need.Tool) >= wish.Version) is [_, ..] fit ? fit : all;
 

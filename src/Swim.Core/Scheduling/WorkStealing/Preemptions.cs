@@ -7,23 +7,25 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Credits;
 
 /// <summary>
-/// Asks one executor to stop a preemptible attempt for each task that finds no free slot anywhere. That task then waits as a critical
-/// one, so that the slot goes to it.
+/// The last resort of work stealing: for each task that finds no free slot anywhere, it asks one executor to stop a preemptible attempt
+/// with a lower priority. Only one is asked, because every executor that knows of the backlog would otherwise stop an attempt. The task
+/// then waits with critical priority, so that it gets the freed slot.
 /// </summary>
 internal sealed class Preemptions(ReplicaCall call, SlotQueue queue, Demands demands)
 {
     private static readonly TimeSpan Patience = WorkerTiming.StopGrace + TimeSpan.FromSeconds(1);
 
+    // The tasks for which a preemption is in progress, each with the executor's account and the task's original precedence.
     private readonly Dictionary<TaskRef, (CreditAccount Of, long UntilTicks, Precedence Given)> _asking = [];
     private readonly List<(NodeId Executor, Preempt Message)> _unsent = [];
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Restores the priority of tasks whose preemption is over, and requests new preemptions.</summary>
     public void Tend()
     {
         foreach (var (task, (account, untilTicks, given)) in _asking)
         {
             var entry = queue.Find(task);
-            // Where nothing is being stopped any more, the attempt or its slot has gone to another task.
+            // If the executor is no longer stopping anything, the attempt or its slot has gone to another task.
             if (entry is not null && account.Load.IsPreempting && call.Now.Ticks < untilTicks) continue;
             _asking.Remove(task);
             if (entry is not null) queue.Enter(task, entry.Line.Key, given);
@@ -34,7 +36,7 @@ internal sealed class Preemptions(ReplicaCall call, SlotQueue queue, Demands dem
             queue.Enter(entry.Item, entry.Line.Key, entry.Precedence with { Priority = Priority.Critical });
     }
 
-    /// <summary>Sends the requests; after the demands, so that the executor knows whom the slot is for.</summary>
+    /// <summary>Sends the requests. Call it after the demands were sent, so that the executor knows which task the slot is for.</summary>
     public void Tell()
     {
         foreach (var (executor, message) in _unsent) call.Send(executor, message);

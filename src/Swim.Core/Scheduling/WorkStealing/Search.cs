@@ -4,14 +4,17 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Credits;
 
 /// <summary>
-/// The search for the slots of one line. It asks the best candidates first, and more only for the tasks that those will not take.
+/// Decides which executors may steal the tasks of one line of the ready queue. The search starts with the best-ranked candidates, and
+/// widens to more distant ones only while more tasks are waiting than those can take. Tasks therefore stay local under light load, and
+/// spread across the cluster under heavy load.
 /// </summary>
 internal sealed class Search(SlotQueue.Line line, Candidates candidates, Distances distances)
 {
-    /// <summary>So many are asked first, where they are equally good.</summary>
+    /// <summary>The number of candidates that are asked first, if that many are in the best tier.</summary>
     public const int First = 5;
 
-    // Of each tier two are asked, then six times as many, and so on. Each that is asked in vain sends a credit to and fro.
+    // In each further tier, two candidates are asked first, then six times as many, and so on. Asking one needlessly costs a credit's round
+    // trip.
     private const int OfTierFirst = 2;
     private const int WidenBy = 6;
     private int _tierFrom;
@@ -21,10 +24,10 @@ internal sealed class Search(SlotQueue.Line line, Candidates candidates, Distanc
 
     public IEnumerable<Offer> Asked => candidates.All.Take(_asked).Select(static one => one.Offer);
 
-    /// <summary>True once all candidates are asked.</summary>
+    /// <summary>True once all candidates are being asked.</summary>
     public bool IsWide => _asked == candidates.All.Length;
 
-    /// <summary>Gives those that are asked from now on.</summary>
+    /// <summary>Widens the search as far as the backlog requires, and returns the candidates that were added.</summary>
     public ReadOnlySpan<(Offer Offer, int Tier)> Widen(Now now)
     {
         var (all, before) = (candidates.All, _asked);
@@ -38,14 +41,15 @@ internal sealed class Search(SlotQueue.Line line, Candidates candidates, Distanc
         return all.AsSpan(before.._asked);
     }
 
-    /// <summary>True when none of those that are asked has a free slot, or may still say so.</summary>
+    /// <summary>Returns true if none of the asked candidates has a free slot, or may still report one.</summary>
     public bool ExpectsNothing(Now now) => Asked.All(offer => ExpectedOf(now, offer) == 0);
 
-    /// <summary>True when a credit of that tier may be spent: the better ones have no room for all that wait.</summary>
+    /// <summary>Returns true if a credit of this tier may be spent, because the better tiers can't take all waiting tasks.</summary>
     public bool Allows(Now now, int tier) =>
         Exceeds(now, candidates.All.Length, tier) && (line.Key.Strategy == Strategy.Ring || HasChoice(now));
 
-    // The other strategies compare: they wait until the first few have each given a credit, or have none, or are all needed.
+    // The other strategies compare candidates. So they wait until each of the first few has granted a credit or has none, unless all of
+    // those are needed anyway.
     private bool HasChoice(Now now) =>
         _asked > 0 && (Asked.Take(First).All(offer => HasAnswered(now, offer)) || Exceeds(now, Math.Min(First, _asked), int.MaxValue));
 
@@ -54,7 +58,8 @@ internal sealed class Search(SlotQueue.Line line, Candidates candidates, Distanc
 
     private int ExpectedOf(Now now, Offer offer) => offer.Account.Expected(now, offer.Slots, distances.To(offer.Source.Executor));
 
-    // True when more tasks wait than the first so many candidates may still take.
+    // Returns true if more tasks are waiting than the first `count` candidates can be expected to take. Only tiers better than `belowTier`
+    // count.
     private bool Exceeds(Now now, int count, int belowTier)
     {
         var left = (long)line.Count;

@@ -4,10 +4,13 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Credits;
 
-/// <summary>Orders equally good slots.</summary>
+/// <summary>
+/// Implements the placement strategies, which choose among the credits of one locality tier. <c>WorkStealingScheduler</c> applies the
+/// strategy that a task's <c>placement</c> names.
+/// </summary>
 internal static class Strategies
 {
-    /// <summary>The highest wins; a hash decides between equals.</summary>
+    /// <summary>Returns an offer's score for a task. The highest score wins, and the hash breaks ties.</summary>
     public static (long, ulong) ScoreOf(Strategy strategy, Offer offer, ulong taskHash, Placement placement)
     {
         var (node, _, group) = offer.Source;
@@ -22,7 +25,7 @@ internal static class Strategies
         };
     }
 
-    /// <summary>One of them, in proportion to their slots.</summary>
+    /// <summary>Chooses an offer with a probability that is proportional to its number of slots.</summary>
     public static Offer BySlots(IReadOnlyList<Offer> offers, ulong taskHash)
     {
         var left = (long)(taskHash % (ulong)offers.Sum(static offer => (long)offer.Slots));

@@ -2,7 +2,10 @@ using Swim.Core.Planning.Health;
 
 namespace Swim.Core.Planning.Credits;
 
-/// <summary>What each tool has cost at one offer: moving averages of the time of its successes, and of its rate of success.</summary>
+/// <summary>
+/// Estimates what each tool costs on one node or worker group, for the placement strategy <c>learned</c>. The cost is the average duration
+/// of a success, divided by the success rate. Both are moving averages.
+/// </summary>
 internal sealed class ToolCosts
 {
     private const int ToolsMax = 256;
@@ -10,12 +13,12 @@ internal sealed class ToolCosts
 
     private readonly Dictionary<string, (double Ms, double Rate, int Ends)> _tools = [];
 
-    /// <summary>The time that one success takes there; null while no attempt has ended.</summary>
+    /// <summary>Returns the expected milliseconds per success, or null if no attempt has finished.</summary>
     public double? Of(string tool) => !_tools.TryGetValue(tool, out var known) ? null
         : known.Ms == 0 ? double.MaxValue
         : known.Ms / Math.Max(RateMin, known.Rate);
 
-    /// <summary>The next end takes the place of all that is known.</summary>
+    /// <summary>Marks the estimate as outdated, so that the next outcome replaces it completely.</summary>
     public void Doubt(string tool)
     {
         if (_tools.TryGetValue(tool, out var known)) _tools[tool] = known with { Ends = 0 };
@@ -25,7 +28,7 @@ internal sealed class ToolCosts
     {
         if (health == AttemptHealth.Unknown) return;
         if (!_tools.TryGetValue(tool, out var known) && _tools.Count >= ToolsMax) _tools.Clear();
-        // The first few count alike.
+        // The first few outcomes have equal weight, so that the very first doesn't dominate.
         var (weight, ms) = (Math.Max(Weight, 1.0 / (known.Ends + 1)), Math.Max(1, took.TotalMilliseconds));
         var isGood = health == AttemptHealth.Good;
         var mean = !isGood ? known.Ms : known.Ms == 0 ? ms : known.Ms + (weight * (ms - known.Ms));

@@ -1,8 +1,8 @@
 namespace Swim.Core.Planning.Credits;
 
 /// <summary>
-/// Which handlers end so soon that sending them to another node costs more than running them. A node with too much to do takes longer
-/// for each, and then they are spread like any other.
+/// Tracks the average duration of each handler, to find those that are so short that sending them to another node costs more than running
+/// them. Work stealing keeps those in the planner's process. On an overloaded node they take longer, and are then spread like any other.
 /// </summary>
 internal sealed class ToolTimes
 {
@@ -12,7 +12,7 @@ internal sealed class ToolTimes
 
     private readonly Dictionary<string, double> _averageMs = [];
 
-    /// <summary>False for a tool that has not run yet.</summary>
+    /// <summary>Returns true if the tool's attempts are short on average. Returns false for a tool that hasn't run yet.</summary>
     public bool IsBrief(string tool) => _averageMs.TryGetValue(tool, out var average) && average < BriefMs;
 
     public void Note(string tool, long tookMs)

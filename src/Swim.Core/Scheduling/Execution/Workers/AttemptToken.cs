@@ -9,7 +9,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Execution.Workers;
 
 /// <summary>
-/// What a worker knows an attempt by: all that another node needs to take the attempt over. Its checksum finds mistakes, not forgery.
+/// The opaque token by which a worker refers to an attempt. It contains everything that another node needs to take over the attempt if the
+/// worker reconnects there. Its checksum detects corruption, but not forgery.
 /// </summary>
 internal sealed record AttemptToken(AttemptId Attempt, string Tool, long StartedUnixMs, TimeSpan Timeout)
 {
@@ -29,7 +30,7 @@ internal sealed record AttemptToken(AttemptId Attempt, string Tool, long Started
         return Base64Url.EncodeToString([.. checksum, .. fields]);
     }
 
-    /// <summary>Reads what <see cref="Encode"/> wrote; null for anything else.</summary>
+    /// <summary>Parses a token that <see cref="Encode"/> produced. Returns null for any other text.</summary>
     public static AttemptToken? Decode(string text)
     {
         if (text.Length > LengthMax || !Base64Url.IsValid(text, out var length) || length <= sizeof(ulong)) return null;

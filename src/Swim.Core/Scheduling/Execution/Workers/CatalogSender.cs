@@ -4,12 +4,15 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>Tells every member which workers this node has, until it has confirmed that. A node without workers says nothing.</summary>
+/// <summary>
+/// Sends this node's catalog of worker groups to every member, and repeats it until that member acknowledges it. Planners use the catalogs
+/// to find slots for their tasks. A node that has never had a worker sends nothing.
+/// </summary>
 internal sealed class CatalogSender(SlotGroups groups)
 {
     private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(1);
 
-    // However often workers come and go, a node sends some hundred catalogs a second at most.
+    // However often workers come and go, this limits a node to about a hundred catalog messages per second.
     private static readonly TimeSpan PausePerMember = TimeSpan.FromMilliseconds(10);
 
     private readonly Dictionary<NodeId, ulong> _confirmed = [];
@@ -17,7 +20,7 @@ internal sealed class CatalogSender(SlotGroups groups)
     private long _changeDue;
     private long _resendDue;
 
-    /// <summary>The members changed: some may be new.</summary>
+    /// <summary>Makes a send due, because there may be new members.</summary>
     public void OnPlacement() => _resendDue = 0;
 
     public void OnAck(NodeId from, WorkerCatalogAck ack)
@@ -26,7 +29,7 @@ internal sealed class CatalogSender(SlotGroups groups)
             _confirmed[from] = Math.Max(ack.Epoch, _confirmed.GetValueOrDefault(from));
     }
 
-    /// <summary>Sends what is due.</summary>
+    /// <summary>Rebuilds the catalog if it has changed, and sends it to the members that haven't acknowledged it.</summary>
     public void Tend(ExecutorCall call)
     {
         var (now, placement, _) = call;

@@ -3,7 +3,10 @@ using Swim.Core.Planning;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>Tells planners which attempts workers run here. Progress goes out at once, and after that every 20 ms at most.</summary>
+/// <summary>
+/// Sends <c>AttemptsHeld</c> heartbeats, which tell planners which attempts this node's workers are running. A progress report is sent
+/// immediately, and further ones at most every 20 ms.
+/// </summary>
 internal sealed class HeldReports
 {
     private const int BatchMax = 1_024;
@@ -12,7 +15,7 @@ internal sealed class HeldReports
     private readonly SortedDictionary<AttemptId, WorkerAttempt> _progressed = [];
     private bool _isPausing;
 
-    /// <summary>Tells of those that run, and whose workers are heard.</summary>
+    /// <summary>Reports the given attempts that are still running and whose workers are responding.</summary>
     public static void Send(ExecutorCall call, IEnumerable<WorkerAttempt> attempts)
     {
         var running = attempts.Where(static attempt => !attempt.HasEnded && attempt.Worker.IsHeard);
@@ -29,7 +32,7 @@ internal sealed class HeldReports
         if (!_isPausing) Flush(call);
     }
 
-    /// <summary>The pause is over.</summary>
+    /// <summary>Sends the pending progress reports. If there were any, further reports wait for the next interval.</summary>
     public void Flush(ExecutorCall call)
     {
         _isPausing = _progressed.Count > 0;

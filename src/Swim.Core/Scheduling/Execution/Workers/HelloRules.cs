@@ -5,23 +5,25 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>What a worker may say of itself.</summary>
+/// <summary>
+/// Validates a <c>WorkerHello</c>, the first message of a worker. The host checks it before it passes the message to <c>SchedulerCore</c>.
+/// </summary>
 public static class HelloRules
 {
-    /// <summary>Most pools of a worker.</summary>
+    /// <summary>The maximum number of pools that one worker serves.</summary>
     public const int PoolsMax = 64;
 
-    /// <summary>Most tasks of a worker.</summary>
+    /// <summary>The maximum number of handlers that one worker has.</summary>
     public const int HandlersMax = 1_000;
 
-    /// <summary>Most characters in the schemas of one pool.</summary>
+    /// <summary>The maximum total length of the argument schemas in one pool.</summary>
     public const int SchemasLengthMax = 256 * 1024;
 
     private const int IdLengthMax = 128;
     private const int SlotsMax = 10_000;
     private const int TokensMax = 20_000;
 
-    /// <summary>All that is wrong with it; nothing where the core may be given it.</summary>
+    /// <summary>Returns a message for each error in the hello. If there are none, it can be passed to the core.</summary>
     public static IEnumerable<string> FaultsIn(WorkerHello hello)
     {
         if (hello.Id.Length is 0 or > IdLengthMax || hello.Id.Any(char.IsControl))

@@ -2,7 +2,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>Remembers which worker got the last decision of each recent run. When it is full, it forgets the older half.</summary>
+/// <summary>
+/// Remembers which worker made the last decision of each recent workflow method run. That worker may still have the run in memory, so
+/// sending it the next decision saves a replay. When the cache is full, it drops the older half.
+/// </summary>
 internal sealed class LastDeciders
 {
     private const int HalfMax = 16_384;

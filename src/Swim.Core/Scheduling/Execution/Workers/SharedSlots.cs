@@ -1,8 +1,9 @@
 namespace Swim.Core.Execution.Workers;
 
 /// <summary>
-/// Divides a worker's total slots among its pools. Running attempts and unspent credits both count, so a task over the limit stays in its
-/// planner's queue, where any other worker can get it. The worker must be the only one in each of these pools' groups.
+/// Enforces a worker's <c>TotalSlots</c>, its limit across all of its pools. Running attempts and unspent credits (slots promised to
+/// planners) both count. A task over the limit therefore stays in its planner's queue, where any other worker can get it. The worker must
+/// be the only one in each of these pools' slot groups.
 /// </summary>
 internal sealed class SharedSlots(int count)
 {
@@ -20,7 +21,7 @@ internal sealed class SharedSlots(int count)
         pool.Group.Shared = this;
     }
 
-    /// <summary>Grants each free slot to the waiting pool that holds the fewest.</summary>
+    /// <summary>Grants each free slot to the pool that uses the fewest, among those with waiting tasks.</summary>
     public void Grant(ExecutorCall call)
     {
         var free = count - _pools.Sum(HeldBy);

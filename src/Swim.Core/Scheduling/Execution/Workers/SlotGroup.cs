@@ -4,7 +4,11 @@ using Swim.Core.Pools;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>The slots of workers that serve a pool alike: which are idle, and to which planners they are promised.</summary>
+/// <summary>
+/// The slots of this node's workers that serve the same pool with the same handlers and capabilities. Those slots are interchangeable, so
+/// planners get credits for the group, and the worker is chosen only when a dispatch arrives. It tracks which slots are idle, and its
+/// ledger tracks to which planners they are promised.
+/// </summary>
 internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
 {
     private static readonly Comparer<WorkerSlots> LeastBusy =
@@ -17,7 +21,7 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
     private int _tripped;
     private bool _isUngranted;
 
-    /// <summary>What its workers have in common.</summary>
+    /// <summary>The pool, handlers and capabilities that the group's workers share.</summary>
     public WorkerGroup Kind => kind;
 
     /// <summary>A string that is equal for the workers that belong in this group.</summary>
@@ -28,13 +32,13 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
 
     public SlotLedger Ledger { get; } = new(MemberMeta.SlotsMax);
 
-    /// <summary>Of those that are connected.</summary>
+    /// <summary>The IDs of the connected workers.</summary>
     public SortedSet<string> WorkerIds { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>When a worker last left it.</summary>
+    /// <summary>When a worker last left the group.</summary>
     public long LeftTicks { get; set; }
 
-    /// <summary>Who gets the next task; null where all are busy.</summary>
+    /// <summary>The least busy worker with an idle slot, or null if all are busy.</summary>
     public WorkerSlots? Next => Shared is { IsFull: true } ? null : _withRoom.Min;
 
     public WorkerGroup Describe() =>
@@ -46,7 +50,7 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
             WorkerIds = [.. WorkerIds.Take(WorkerGroup.NamedMax)],
         };
 
-    /// <summary>Counts a worker's slots as it is now, with so many <paramref name="more"/> of them busy.</summary>
+    /// <summary>Recounts a worker's slots from its current state, and adds <paramref name="more"/> to its busy count.</summary>
     public void Update(WorkerSlots slots, int more = 0)
     {
         Count(slots, -1);
@@ -56,7 +60,9 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
         Count(slots, 1);
     }
 
-    /// <summary>A worker whose breaker is open offers no slot, and one while it is half-open.</summary>
+    /// <summary>
+    /// Applies the state of a worker's circuit breaker. The worker offers no slot while it is open, and one while it is half-open.
+    /// </summary>
     public void FollowBreaker(ExecutorCall call, WorkerSlots slots)
     {
         if (slots.Breaker is not { } breaker) return;
@@ -71,7 +77,7 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
         Count(slots, 1);
     }
 
-    /// <summary>Promises idle slots to the planners that want them.</summary>
+    /// <summary>Grants the idle slots to the planners that want them, or defers that to the end of the turn.</summary>
     public void Grant(ExecutorCall call)
     {
         if (call.Ungranted is null && Shared is not null) Shared.Grant(call);

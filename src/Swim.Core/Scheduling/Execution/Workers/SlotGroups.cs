@@ -4,13 +4,16 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>Sorts the workers of this node into groups.</summary>
+/// <summary>
+/// Assigns this node's workers to slot groups. Workers with the same pool, handlers and capabilities share a <c>SlotGroup</c>. The list of
+/// groups is the catalog that this node sends to all planners.
+/// </summary>
 internal sealed class SlotGroups
 {
-    /// <summary>Most groups on one node.</summary>
+    /// <summary>The maximum number of groups on one node.</summary>
     public const int CountMax = 1_024;
 
-    // Of the names and schemas of all groups: each member is sent them.
+    // The maximum total length of all groups' names and schemas, which are sent to every member.
     private const int LengthMax = 1 << 20;
 
     private readonly SortedDictionary<long, SlotGroup> _byNumber = [];
@@ -18,10 +21,12 @@ internal sealed class SlotGroups
     private long _lastNumber;
     private int _length;
 
-    /// <summary>Grows with each change of what <see cref="Describe"/> gives; 0 until the first worker.</summary>
+    /// <summary>
+    /// A number that increases whenever the result of <see cref="Describe"/> changes. It is 0 until the first worker connects.
+    /// </summary>
     public long Version { get; private set; }
 
-    /// <summary>True where each worker gets a circuit breaker for each of its pools.</summary>
+    /// <summary>True if each worker gets a circuit breaker for each of its pools.</summary>
     public bool HasBreakers { get; set; }
 
     public IEnumerable<SlotGroup> All => _byNumber.Values;
@@ -30,7 +35,7 @@ internal sealed class SlotGroups
 
     public IReadOnlyList<WorkerGroup> Describe() => [.. All.Select(static group => group.Describe())];
 
-    /// <summary>Puts a worker into a group for each of its pools; false where there is no room for one of them.</summary>
+    /// <summary>Adds a worker to one group for each of its pools. Returns false if a new group would exceed the limits.</summary>
     public bool TryJoin(Worker worker, WorkerHello hello)
     {
         Version++;
@@ -51,7 +56,7 @@ internal sealed class SlotGroups
         return true;
     }
 
-    /// <summary>Offers the worker's slots, or no longer, as it is now.</summary>
+    /// <summary>Offers or withdraws a worker's slots, depending on whether it currently takes tasks.</summary>
     public void Refresh(ExecutorCall call, Worker worker)
     {
         foreach (var slots in worker.Slots)
@@ -63,7 +68,7 @@ internal sealed class SlotGroups
         }
     }
 
-    /// <summary>The worker's connection has ended.</summary>
+    /// <summary>Removes a worker whose connection has ended from its groups.</summary>
     public void Leave(ExecutorCall call, Worker worker)
     {
         Refresh(call, worker);
@@ -75,7 +80,7 @@ internal sealed class SlotGroups
         }
     }
 
-    /// <summary>Withdraws the groups that have had no worker for a while.</summary>
+    /// <summary>Removes the groups that have had no worker for a while.</summary>
     public void Tend(Now now) => RemoveEmpty(group => now.Since(group.LeftTicks) >= WorkerTiming.Linger);
 
     private static string[] Sorted(IEnumerable<string> names) => [.. names.Distinct().Order(StringComparer.Ordinal)];

@@ -5,7 +5,10 @@ using Swim.Core.Pools.Elastic;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>One connection of a worker. It stays after the connection has ended, until its attempts have moved or are lost.</summary>
+/// <summary>
+/// A node's state for one connection of a worker, which is a process (or the node's own process) that runs handlers. It outlives the
+/// connection until the worker's attempts have moved to a new connection or are lost.
+/// </summary>
 internal sealed class Worker(long connection, WorkerHello hello)
 {
     public long Connection => connection;
@@ -14,28 +17,31 @@ internal sealed class Worker(long connection, WorkerHello hello)
 
     public bool IsInProcess { get; } = hello.IsInProcess;
 
-    /// <summary>One for each pool that it serves.</summary>
+    /// <summary>The worker's slots, with one entry for each pool that it serves.</summary>
     public List<WorkerSlots> Slots { get; } = [];
 
-    /// <summary>Those that it was not released from, by token.</summary>
+    /// <summary>The attempts that the worker hasn't been released from, by token.</summary>
     public Dictionary<string, WorkerAttempt> Attempts { get; } = new(StringComparer.Ordinal);
 
     public bool IsConnected { get; set; } = true;
 
     public bool IsDraining { get; set; }
 
-    /// <summary>True where this node runs its process, and replaces that if it hangs.</summary>
+    /// <summary>True if this node started the worker's process, and replaces it if it hangs.</summary>
     public bool IsSupervised { get; } = hello.IsSupervised;
 
     public bool IsRetired { get; set; }
 
-    /// <summary>True once it is supervised and has failed to stop an attempt in time.</summary>
+    /// <summary>True once a supervised worker has failed to stop an attempt in time.</summary>
     public bool Hangs { get; set; }
 
-    /// <summary>True once it has answered a ping: one that only connects takes no tasks from others.</summary>
+    /// <summary>True once the worker has answered a ping. A worker that only connects must not take tasks away from others.</summary>
     public bool HasAnswered { get; set; }
 
-    /// <summary>Since its last message. Counted in ticks of the node: one that stood still could not hear it meanwhile.</summary>
+    /// <summary>
+    /// The time since the worker's last message. It is summed from the node's ticks, because a node that stalled couldn't have received
+    /// anything meanwhile.
+    /// </summary>
     public TimeSpan Silent { get; set; }
 
     public bool IsHeard => IsConnected && Silent < WorkerTiming.Silence;
@@ -53,7 +59,7 @@ internal sealed class Worker(long connection, WorkerHello hello)
     };
 }
 
-/// <summary>The slots of one worker for one pool. Only its group changes them.</summary>
+/// <summary>The slots that one worker has for one pool. Only their <c>SlotGroup</c> changes the counts.</summary>
 internal sealed class WorkerSlots(Worker worker, SlotGroup group, ServedPool pool)
 {
     public Worker Worker => worker;
@@ -66,16 +72,16 @@ internal sealed class WorkerSlots(Worker worker, SlotGroup group, ServedPool poo
 
     public int Busy { get; set; }
 
-    /// <summary>True while they count in the group.</summary>
+    /// <summary>True while these slots count toward the group's slots.</summary>
     public bool IsOffered { get; set; }
 
-    /// <summary>Of equally busy workers, the one with the lowest turn gets the next task.</summary>
+    /// <summary>A sequence number of the last change. Among equally busy workers, the one with the lowest gets the next task.</summary>
     public long Turn { get; set; }
 
-    /// <summary>Null unless the node gives its workers breakers.</summary>
+    /// <summary>The worker's circuit breaker for this pool, or null if the node uses none.</summary>
     public Breaker? Breaker { get; set; }
 
-    /// <summary>The state of that, as its group has counted it.</summary>
+    /// <summary>The breaker's state when the group last counted these slots.</summary>
     public BreakerState Counted { get; set; }
 
     public int Idle => IsOffered ? Math.Max(0, Usable - Busy) : 0;

@@ -6,7 +6,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>An attempt that a worker of this node runs, with its time limits.</summary>
+/// <summary>
+/// An attempt that one of this node's workers is running, with its time limits. To stop it, the node tells the worker and waits for a grace
+/// period. After that, the node reports an outcome without the handler, whose own result then counts as late.
+/// </summary>
 internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeId planner, Now begun)
 {
     private const int ReturnsMax = 3;
@@ -23,10 +26,10 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
 
     public long StartedUnixMs => token.StartedUnixMs;
 
-    /// <summary>Who dispatched it; none where the worker brought it along.</summary>
+    /// <summary>The planner that dispatched the attempt, or <c>NodeId.None</c> if the worker brought it from another node.</summary>
     public NodeId Planner => planner;
 
-    /// <summary>Where it runs. Changes when its worker connects to this node again.</summary>
+    /// <summary>The slots in which the attempt runs. They change when its worker reconnects to this node.</summary>
     public WorkerSlots Slots { get; set; } = slots;
 
     public Worker Worker => Slots.Worker;
@@ -35,22 +38,22 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
 
     public TaskProgress? Progress { get; set; }
 
-    /// <summary>Until when a quorum lets it run; 0 where it needs none.</summary>
+    /// <summary>The time until which a majority lease lets the attempt run, or 0 if it needs no lease.</summary>
     public long LeaseUntilUnixMs { get; set; }
 
-    /// <summary>How it ends, once its worker was told to stop it.</summary>
+    /// <summary>The outcome to report for the attempt, once its worker has been told to stop it. It is null before that.</summary>
     public (AttemptOutcomeKind Kind, TaskFailure Failure)? Verdict { get; private set; }
 
-    /// <summary>The era of its worker's breaker in which it began.</summary>
+    /// <summary>The era of the worker's circuit breaker in which the attempt started.</summary>
     public int BreakerEra { get; set; }
 
-    /// <summary>True once its end is reported. Its slot is free then.</summary>
+    /// <summary>True once an outcome has been reported, which frees the attempt's slot.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>True while its reported end is not the last word of its handler, which still runs or has succeeded too late.</summary>
+    /// <summary>True if the reported outcome isn't the handler's own, because the handler is still running or succeeded too late.</summary>
     public bool HasMoreToSay { get; set; }
 
-    /// <summary>What its handler has said that its reported end lacks.</summary>
+    /// <summary>The handler's result, if the reported outcome doesn't include it.</summary>
     public ResultInput? LateResult { get; set; }
 
     /// <summary>True once an owner has asked for <see cref="LateResult"/>.</summary>
@@ -59,17 +62,17 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// <summary>True if a success counts for as long as <see cref="KeepsKey"/> holds.</summary>
     public bool AcceptsLateSuccess { get; private set; }
 
-    /// <summary>True while its worker is kept from forgetting it, because its undo depends on what the handler does.</summary>
+    /// <summary>Returns true while the worker must keep the attempt, because its compensation depends on what the handler does.</summary>
     public bool WaitsForHandler(Now now) => IsAwaited && HasMoreToSay && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
 
-    /// <summary>It may run for at least so long from now.</summary>
+    /// <summary>Lets the attempt run for at least the given time from now.</summary>
     public void Extend(Now now, TimeSpan time)
     {
         _deadlineTicks = Math.Max(_deadlineTicks, now.Ticks + Math.Clamp(time.Ticks, 0, WorkflowLimits.TimeoutMax.Ticks));
         OnAlive(now);
     }
 
-    /// <summary>That much time does not count against its limits.</summary>
+    /// <summary>Excludes a period, such as a debugger's pause, from the attempt's time limits.</summary>
     public void Excuse(TimeSpan time)
     {
         _deadlineTicks += time.Ticks;
@@ -77,10 +80,12 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
         _stoppedTicks += time.Ticks;
     }
 
-    /// <summary>Its handler gave a sign of life.</summary>
+    /// <summary>Records a sign of life from the handler, which restarts the heartbeat timeout.</summary>
     public void OnAlive(Now now) => (_aliveTicks, _returns) = (now.Ticks, 0);
 
-    /// <summary>Its worker has connected: it gets a moment to repeat an extension, unless it does nothing but connect.</summary>
+    /// <summary>
+    /// Gives a reconnected worker a moment to repeat an extension of the deadline, unless it keeps reconnecting without any progress.
+    /// </summary>
     public void OnReturned(Now now)
     {
         if (++_returns > ReturnsMax) return;
@@ -90,16 +95,20 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
 
     public void Stop(Now now, AttemptOutcomeKind kind, TaskFailure failure) => (Verdict, _stoppedTicks) = ((kind, failure), now.Ticks);
 
-    /// <summary>True when its worker has had its time to stop it.</summary>
+    /// <summary>Returns true if the worker was told to stop the attempt, and the grace period has passed.</summary>
     public bool IsOverdue(Now now) => Verdict is not null && now.Since(_stoppedTicks) >= WorkerTiming.StopGrace;
 
-    /// <summary>Its planner says that it has a concurrency key. That holds only while a planner keeps saying so.</summary>
+    /// <summary>
+    /// Records the planner's notice that the attempt has a concurrency key. The notice expires unless a planner repeats it.
+    /// </summary>
     public void OnKey(Now now, bool acceptsLate) => (_keyUntilTicks, AcceptsLateSuccess) = (now.After(WorkerTiming.KeyNotice), acceptsLate);
 
-    /// <summary>True while its end would give its key to another task, although its handler may still run.</summary>
+    /// <summary>
+    /// Returns true while reporting an outcome would give the attempt's key to another task, although its handler may still be running.
+    /// </summary>
     public bool KeepsKey(Now now) => now.Ticks < _keyUntilTicks && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
 
-    /// <summary>The time limit that it has passed, or null.</summary>
+    /// <summary>Returns the failure for a time limit that the attempt has exceeded, or null.</summary>
     public TaskFailure? TimeoutAt(Now now)
     {
         if (now.Ticks >= _deadlineTicks)

@@ -9,21 +9,24 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>The attempts of this node's workers, from their assignment until an owner has stored their end.</summary>
+/// <summary>
+/// Tracks the attempts of this node's workers, from their assignment until an owner has stored their outcome. It enforces their time
+/// limits, forwards their progress and logs, and adopts the attempts that a worker brings from another node.
+/// </summary>
 internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
 {
     private static readonly TaskFailure Cancelled = new(ToolFailureCode.Cancelled, "Stopped on request.", true);
 
     private readonly Dictionary<AttemptId, WorkerAttempt> _attempts = [];
 
-    /// <summary>How many there are. One counts until its end is stored.</summary>
+    /// <summary>The number of attempts. An attempt counts until its outcome is stored.</summary>
     public int Count => _attempts.Count;
 
     public HeldReports Reports { get; } = new();
 
     public bool Runs(AttemptId id) => Running(id) is not null;
 
-    /// <summary>Gives a dispatched attempt to a worker.</summary>
+    /// <summary>Assigns a dispatched attempt to a worker.</summary>
     public void Assign(ExecutorCall call, NodeId planner, Dispatch dispatch, WorkerSlots slots)
     {
         var timeout = dispatch.Timeout > TimeSpan.Zero ? dispatch.Timeout : slots.Handlers[dispatch.Tool].Timeout;
@@ -40,7 +43,9 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         });
     }
 
-    /// <summary>Takes over what a worker brings along. Whether an attempt still counts, its planner says.</summary>
+    /// <summary>
+    /// Takes over the attempts that a connecting worker brings with it. Their planners decide whether each is still wanted.
+    /// </summary>
     public void Adopt(ExecutorCall call, Worker worker, IEnumerable<string> tokens)
     {
         foreach (var text in tokens.Distinct())
@@ -51,7 +56,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         HeldReports.Send(call, worker.Attempts.Values);
     }
 
-    /// <summary>A worker says something of an attempt. Nothing counts of one that it does not hold.</summary>
+    /// <summary>Handles a worker's message about an attempt. Messages about attempts that the worker doesn't hold have no effect.</summary>
     public void OnInput(ExecutorCall call, Worker worker, AttemptInput input)
     {
         var attempt = worker.Attempts.GetValueOrDefault(input.Token);
@@ -75,7 +80,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         }
     }
 
-    /// <summary>Has a worker stop the attempt; false where none runs it.</summary>
+    /// <summary>Tells the worker to stop an attempt. Returns false if no worker is running it.</summary>
     public bool TryStop(ExecutorCall call, AttemptId id, TaskFailure? why = null)
     {
         if (Running(id) is not { } attempt) return false;
@@ -83,7 +88,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         return true;
     }
 
-    /// <summary>That much time does not count against the attempts that run.</summary>
+    /// <summary>Excludes a period, such as a debugger's pause, from the time limits of all attempts.</summary>
     public void Excuse(TimeSpan time)
     {
         foreach (var attempt in _attempts.Values) attempt.Excuse(time);
@@ -101,7 +106,10 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         }
     }
 
-    /// <summary>An owner has the end. Only now may the worker forget it: this node could have crashed with it.</summary>
+    /// <summary>
+    /// Handles an owner's acknowledgment of an outcome. Only now may the worker discard the attempt, because this node could have crashed
+    /// with the result.
+    /// </summary>
     public void OnAck(ExecutorCall call, AttemptEndedAck ack)
     {
         if (_attempts.GetValueOrDefault(ack.Attempt) is not { HasEnded: true } attempt) return;
@@ -111,10 +119,10 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         if (IsSettled(call, attempt)) Release(call, attempt);
     }
 
-    /// <summary>Gives up all that a worker held.</summary>
+    /// <summary>Abandons all attempts of a worker that is gone, and reports the running ones as lost or stopped.</summary>
     public void Lose(ExecutorCall call, Worker worker)
     {
-        // The sentence is fixed: see OldTexts.
+        // This text must not change, because the worker's ID is parsed from it (see OldTexts).
         var lost = new TaskFailure(Losses.WorkerLost, $"The worker {worker.Id} was lost.", true);
         foreach (var attempt in worker.Attempts.Values.ToList())
         {
@@ -123,13 +131,13 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         }
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Releases the attempts that are complete, enforces time limits, and sends heartbeats.</summary>
     public void Tend(ExecutorCall call, bool isHeartbeatDue)
     {
         foreach (var attempt in _attempts.Values.ToList())
         {
             if (IsSettled(call, attempt)) Release(call, attempt);
-            // One that is not heard may be at another node, and report there.
+            // A silent worker may have moved to another node, and will report there.
             if (!attempt.HasEnded && attempt.Worker.IsHeard) Judge(call, attempt);
         }
 
@@ -154,7 +162,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         call.Outbox.Add(new ReleaseWorker(attempt.Worker.Connection, attempt.Token));
     }
 
-    // It names no planner, so it is given up where no owner takes it, as after an upgrade was taken back.
+    // A late outcome names no planner, so it is dropped eventually if no owner accepts it, as after a downgrade.
     private void ReportLate(ExecutorCall call, WorkerAttempt attempt)
     {
         if (attempt is not { IsAwaited: true, LateResult: { } result }) return;
@@ -195,8 +203,8 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         Reports.OnProgress(call, attempt);
     }
 
-    // A success stands even if it was told to stop: its effect has happened. Only a broken limit is final. One that was awaited only for
-    // its key comes too late, as it would without a key.
+    // A success counts even after a stop request, because its effect has happened. Only a stop for a breached limit is final. A success
+    // that arrives after the grace period, while the attempt is kept only for its key, is too late, as it would be without a key.
     private void OnResult(ExecutorCall call, WorkerAttempt attempt, ResultInput result)
     {
         var said = (result.Kind, result.Failure);

@@ -3,35 +3,38 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>What a worker says on one connection. The host has checked the limits of JSON values, and nothing else.</summary>
+/// <summary>
+/// A message from a worker, or an event on its connection, that the host passes to <c>SchedulerCore</c>. The host has checked the size
+/// limits of JSON values, and nothing else.
+/// </summary>
 public abstract record WorkerInput;
 
-/// <summary>A handler, with its defaults; zero where it has none.</summary>
-/// <param name="Tool">Its whole name.</param>
-/// <param name="Attempts">Failures after which its task is FAILED.</param>
+/// <summary>A handler that a worker offers, with its default options. An option is zero if the handler has no default for it.</summary>
+/// <param name="Tool">The handler's full name, including its pool.</param>
+/// <param name="Attempts">The number of failed attempts after which its task is FAILED.</param>
 /// <param name="Timeout">How long an attempt may run.</param>
 /// <param name="HeartbeatTimeout">How long an attempt may go without progress or a checkpoint.</param>
 public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeout = default, TimeSpan HeartbeatTimeout = default)
 {
-    /// <summary>The JSON Schema of its arguments; empty for none.</summary>
+    /// <summary>The JSON Schema of the handler's arguments, or empty if it has none.</summary>
     public string Schema { get; init; } = "";
 
-    /// <summary>The version of a workflow method. Zero stands for 1.</summary>
+    /// <summary>The version of a workflow method. Zero means 1.</summary>
     internal int Version { get; init; }
 }
 
-/// <summary>What a worker serves of one pool, and how many tasks of it at once.</summary>
+/// <summary>The handlers that a worker has for one pool, and how many of that pool's tasks it runs at once.</summary>
 public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOffer> Handlers)
 {
     /// <summary>True if its tasks don't count toward <see cref="WorkerHello.TotalSlots"/>.</summary>
     internal bool IsExemptFromTotal { get; init; }
 }
 
-/// <summary>The first message.</summary>
-/// <param name="Id">The same on all connections of one worker, and no other's.</param>
-/// <param name="Pools">What it serves.</param>
-/// <param name="Capabilities">What it has besides.</param>
-/// <param name="Tokens">The attempts that it was given and not released from.</param>
+/// <summary>The first message on a worker's connection, which describes the worker.</summary>
+/// <param name="Id">The worker's unique ID, which is the same on all of its connections.</param>
+/// <param name="Pools">The pools that the worker serves.</param>
+/// <param name="Capabilities">The capabilities that the worker has, which tasks can require or prefer.</param>
+/// <param name="Tokens">The tokens of the attempts that the worker was assigned and hasn't been released from.</param>
 public sealed record WorkerHello(
     string Id, IReadOnlyList<ServedPool> Pools, IReadOnlyList<string> Capabilities, IReadOnlyList<string> Tokens)
     : WorkerInput
@@ -46,42 +49,42 @@ public sealed record WorkerHello(
     internal int TotalSlots { get; init; }
 }
 
-/// <summary>The answer to a ping.</summary>
+/// <summary>A worker's reply to a ping.</summary>
 public sealed record WorkerHeartbeat : WorkerInput;
 
-/// <summary>It wants no new tasks.</summary>
+/// <summary>The worker is shutting down, and wants no new tasks.</summary>
 public sealed record WorkerDrains : WorkerInput;
 
-/// <summary>The connection has ended.</summary>
+/// <summary>The worker's connection has ended.</summary>
 public sealed record WorkerGone : WorkerInput;
 
-/// <summary>What the host says of a worker that it runs itself. It belongs to no connection.</summary>
+/// <summary>An event from the host about a worker whose process the host runs itself. It belongs to no connection.</summary>
 public abstract record SupervisorInput(string WorkerId) : WorkerInput;
 
-/// <summary>It gets no new tasks, and is not told so.</summary>
+/// <summary>The worker must get no new tasks. The worker itself isn't told.</summary>
 public sealed record WorkerRetired(string WorkerId) : SupervisorInput(WorkerId);
 
-/// <summary>It has ended for certain, so its attempts need not wait for its lease.</summary>
+/// <summary>The worker's process has definitely exited, so its attempts needn't wait for its lease to expire.</summary>
 public sealed record WorkerExited(string WorkerId) : SupervisorInput(WorkerId);
 
-/// <summary>Something about one attempt.</summary>
+/// <summary>A worker's message about the attempt with the given token.</summary>
 public abstract record AttemptInput(string Token) : WorkerInput;
 
-/// <summary>How far it is.</summary>
+/// <summary>Reports an attempt's progress.</summary>
 public sealed record ProgressInput(string Token, TaskProgress Progress) : AttemptInput(Token);
 
-/// <summary>Where another attempt could continue.</summary>
+/// <summary>Saves a checkpoint, from which a later attempt can continue.</summary>
 public sealed record CheckpointInput(string Token, ReadOnlyMemory<byte> Json) : AttemptInput(Token);
 
-/// <summary>An entry of its log.</summary>
+/// <summary>Adds an entry to an attempt's log.</summary>
 public sealed record LogInput(string Token, string Level, string Text) : AttemptInput(Token);
 
-/// <summary>It may run for at least so long from now.</summary>
+/// <summary>Lets an attempt run for at least the given time from now.</summary>
 public sealed record ExtendInput(string Token, TimeSpan Time) : AttemptInput(Token);
 
-/// <summary>It broke a limit: it is stopped, and ends with this failure.</summary>
+/// <summary>Reports that an attempt has exceeded a limit. The attempt is stopped, and finishes with this failure.</summary>
 public sealed record BreachInput(string Token, TaskFailure Failure) : AttemptInput(Token);
 
-/// <summary>It has ended.</summary>
+/// <summary>Reports an attempt's outcome.</summary>
 public sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOnlyMemory<byte> Output, TaskFailure Failure)
     : AttemptInput(Token);

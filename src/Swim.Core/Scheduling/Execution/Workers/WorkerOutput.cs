@@ -3,28 +3,28 @@ using Swim.Core.Planning;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>Say something to a worker; nothing where the connection has ended.</summary>
-/// <param name="Connection">The host's number of the connection.</param>
+/// <summary>A message that the host must send to a worker. The host drops it if the connection has ended.</summary>
+/// <param name="Connection">The number that the host gave the connection.</param>
 public abstract record WorkerOutput(long Connection) : Output;
 
-/// <summary>Asks for a heartbeat. Once it says that the worker is drained, no assignment follows.</summary>
+/// <summary>Asks a worker for a heartbeat. If <c>IsDrained</c> is true, no further assignment follows.</summary>
 public sealed record PingWorker(long Connection, bool IsDrained = false) : WorkerOutput(Connection);
 
-/// <summary>Run this attempt, for so long at most.</summary>
+/// <summary>Tells a worker to run an attempt, with the given timeout.</summary>
 public sealed record AssignToWorker(long Connection, string Token, Dispatch Dispatch, TimeSpan Timeout) : WorkerOutput(Connection)
 {
     /// <summary>True if a failure won't be retried, or null if the planner is too old to say.</summary>
     internal bool? IsLastAttempt { get; init; }
 }
 
-/// <summary>Stop this attempt, and report its end. The reason is an error code.</summary>
+/// <summary>Tells a worker to stop an attempt and report its outcome. The reason is an error code.</summary>
 public sealed record CancelAtWorker(long Connection, string Token, string Reason) : WorkerOutput(Connection);
 
-/// <summary>Forget this attempt, and stop it if it runs: its end is stored, or no longer wanted.</summary>
+/// <summary>Tells a worker to discard an attempt, and to stop it if it is running. Its outcome is stored or no longer wanted.</summary>
 public sealed record ReleaseWorker(long Connection, string Token) : WorkerOutput(Connection);
 
-/// <summary>An attempt that needs a quorum may run until then.</summary>
+/// <summary>Tells a worker the new time until which an attempt with a majority lease may run.</summary>
 public sealed record RenewAtWorker(long Connection, string Token, long UntilUnixMs) : WorkerOutput(Connection);
 
-/// <summary>End the connection.</summary>
+/// <summary>Tells the host to close a worker's connection, for the given reason.</summary>
 public sealed record DismissWorker(long Connection, Refused Why) : WorkerOutput(Connection);

@@ -5,10 +5,13 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Execution.Workers;
 
-/// <summary>The workers of this node: who is connected, who answers, and who gets a dispatched attempt.</summary>
+/// <summary>
+/// Manages the workers that are connected to this node, on behalf of <c>SchedulerCore</c>. It accepts their connections, pings them,
+/// dismisses those that stop responding, and chooses the worker for each dispatched attempt.
+/// </summary>
 internal sealed class WorkerTable
 {
-    /// <summary>Most workers on one node.</summary>
+    /// <summary>The maximum number of workers on one node.</summary>
     public const int WorkersMax = 20_000;
 
     private static readonly Refused Full = new(RefusalReason.ResourceExhausted, "TOO_MANY_WORKERS",
@@ -36,7 +39,7 @@ internal sealed class WorkerTable
 
     public CatalogSender Catalog { get; }
 
-    /// <summary>True while the node takes no new tasks: idle workers are sent to other nodes.</summary>
+    /// <summary>True while the node takes no new tasks. Idle workers are then sent to other nodes.</summary>
     public bool IsDraining { get; set; }
 
     public Worker? Find(string id) => _byId.GetValueOrDefault(id);
@@ -64,7 +67,7 @@ internal sealed class WorkerTable
         group?.Grant(call);
     }
 
-    /// <summary>Gives a dispatched attempt to the least busy worker that meets its need; false where none has room.</summary>
+    /// <summary>Assigns a dispatched attempt to the least busy worker that can run it. Returns false if none has an idle slot.</summary>
     public bool TryAssign(ExecutorCall call, NodeId planner, Dispatch dispatch)
     {
         var terms = dispatch.ForWorker!;
@@ -75,7 +78,9 @@ internal sealed class WorkerTable
         return true;
     }
 
-    /// <summary>A tick of that <paramref name="length"/> has passed.</summary>
+    /// <summary>
+    /// Checks the workers and their attempts, and grants idle slots. <paramref name="length"/> is the time since the last tick.
+    /// </summary>
     public void Tend(ExecutorCall call, TimeSpan length, bool isHeartbeatDue)
     {
         if (Groups.Version == 0) return;
@@ -84,7 +89,7 @@ internal sealed class WorkerTable
         Groups.Tend(call.Now);
         foreach (var group in Groups.All)
         {
-            // Also repeats the recalls that were not answered.
+            // This also repeats the recalls that weren't answered.
             group.Ledger.Close(IsDraining);
             group.Grant(call);
         }
@@ -92,7 +97,8 @@ internal sealed class WorkerTable
         Catalog.Tend(call);
     }
 
-    // The worker of a run's last decision needs no replay. But it is not waited for, and not preferred after a failure.
+    // The worker that made a run's last decision needs no replay, so it is preferred. It isn't waited for, and isn't preferred after a
+    // failure.
     private WorkerSlots ChooseDecider(AttemptId attempt, WorkerSlots leastBusy)
     {
         var last = attempt.Attempt == 1 && _deciders.Find(attempt.Workflow) is { } id ? Find(id) : null;
@@ -107,7 +113,7 @@ internal sealed class WorkerTable
     private void Tend(ExecutorCall call, Worker worker, TimeSpan length, bool isPingDue)
     {
         foreach (var slots in worker.Slots) slots.Group.FollowBreaker(call, slots);
-        // Handlers in this process are there as long as it is, however busy.
+        // Handlers in this process are alive as long as the process is, however busy they are.
         if (!worker.IsInProcess || !worker.IsConnected) worker.Silent += length;
         Groups.Refresh(call, worker);
         if (worker.Silent >= WorkerTiming.Lease) Dismiss(call, worker, Unheard);
@@ -129,7 +135,7 @@ internal sealed class WorkerTable
 
         _workers[connection] = _byId[hello.Id] = worker;
         Attempts.Adopt(call, worker, hello.Tokens);
-        // What it did not bring along never reached it.
+        // An attempt of the previous connection that the worker didn't bring along never reached it.
         if (former is not null) Remove(call, former);
         call.Outbox.Add(new PingWorker(connection));
     }
@@ -174,7 +180,8 @@ internal sealed class WorkerTable
 
     private void Remove(ExecutorCall call, Worker worker)
     {
-        // A handler may ignore its cancel, and a process may be killed before it has reported. Neither makes a crash of a stop.
+        // A handler may ignore its cancellation, and a process may be killed before it has reported. During a graceful stop, neither must
+        // count as a crash.
         if (worker.IsDraining || IsDraining)
         {
             foreach (var attempt in worker.Attempts.Values) Attempts.TryStop(call, attempt.Id, Losses.Stop);

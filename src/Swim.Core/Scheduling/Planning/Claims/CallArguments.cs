@@ -11,16 +11,19 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Planning.Claims;
 
 /// <summary>
-/// The arguments of an attempt, or why they cannot be made. Each secret stands as its name behind a mark that occurs nowhere else in
-/// them, so no inserted value can pass for one.
+/// The JSON arguments of an attempt with all references resolved, or the reason why they can't be resolved. A secret appears as its name
+/// after <c>SecretMark</c>, and the executor substitutes its value. The mark occurs nowhere else in the arguments, so a value from another
+/// task can't pose as a secret.
 /// </summary>
 internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFailure? Failure, string SecretMark = "")
 {
-    /// <summary>With the results that have won by now.</summary>
+    /// <summary>Resolves the arguments from the current results of the task's dependencies.</summary>
     public static CallArguments Of(WorkflowCells cells, TaskDefinition task, int generation, int attempt) =>
         Of(new ValueScope(cells, task.Index) { Generation = generation, Attempt = attempt });
 
-    /// <summary>With what a claim gave; null while that is not known.</summary>
+    /// <summary>
+    /// Resolves the arguments from the inputs that were recorded with a claim. Returns null if that record hasn't arrived.
+    /// </summary>
     public static CallArguments? Given(WorkflowCells cells, AttemptId attempt, NodeId executor)
     {
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
@@ -30,8 +33,8 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
     }
 
     /// <summary>
-    /// For people: as that attempt got them or would get them, with each secret as it is written. Null where the task has not started
-    /// and still needs the ends of others.
+    /// Returns the arguments that an attempt received or would receive, with each secret as it is written in the document. Returns null if
+    /// the attempt hasn't started and its dependencies haven't finished.
     /// </summary>
     public static CallArguments? ToShow(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
     {
@@ -56,9 +59,12 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
         if (FromInput(scope) is { } stored) return new(stored, null, mark);
         var values = new FlowValues { SecretMark = mark };
         var json = CanonicalJson.Write(values.Arguments(scope));
+
+        // A safe mark can be chosen only once the content is known, so arguments with secrets are resolved twice.
         return values is { HasSecrets: true, Failure: null, SecretMark: "" } ? Of(scope, MarkFor(json)) : new(json, values.Failure, mark);
     }
 
+    // The fast path for jobs: if the arguments are just the members of the workflow's input, the stored bytes are used as they are.
     private static ReadOnlyMemory<byte>? FromInput(ValueScope scope)
     {
         var (cells, definition) = (scope.Cells, scope.Cells.Definition!);

@@ -14,39 +14,41 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Planning.Claims;
 
 /// <summary>
-/// The claims that this node's planner looks after: who shows signs of life, what has to be sent again, what is lost. All of it can be
-/// made anew from the cells.
+/// Monitors the claimed attempts of the workflows that this node plans. It records heartbeats, resends dispatches and stop requests that go
+/// unanswered, and determines when an attempt is lost. It is only in memory, and a new planner rebuilds it from the cells.
 /// </summary>
 internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter writes, Offers pools, Deadlines retries, FirmClaims firm)
 {
     private readonly Dictionary<AttemptId, ClaimWatch> _claims = [];
     private readonly Dictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];
 
-    /// <summary>Those with large arguments or results.</summary>
+    /// <summary>Limits the memory of the claims that have large arguments or results.</summary>
     public LargeClaims Large { get; } = new(store, retries);
 
-    /// <summary>Those in the trees of workflow methods.</summary>
+    /// <summary>Delays the claims within workflow methods until a quorum agrees.</summary>
     public FirmClaims Firm => firm;
 
-    /// <summary>The workflows of which it watches a claim.</summary>
+    /// <summary>The workflows that have a tracked claim.</summary>
     public IEnumerable<WorkflowId> Workflows => _claims.Keys.Select(static attempt => attempt.Workflow);
 
-    /// <summary>The claims that hold a lease of most home owners, ascending.</summary>
+    /// <summary>The claims that run under a majority lease, ordered by attempt ID.</summary>
     public IEnumerable<(AttemptId Attempt, ClaimWatch Claim)> Leased =>
         _claims.Where(static entry => entry.Value.Ballot is not null).OrderBy(static entry => entry.Key)
             .Select(static entry => (entry.Key, entry.Value));
 
-    /// <summary>The claim, if it is watched.</summary>
+    /// <summary>Returns the tracked claim of an attempt, or null.</summary>
     public ClaimWatch? Find(AttemptId attempt) => _claims.GetValueOrDefault(attempt);
 
-    /// <summary>Returns the status of a task while it is the claim of that attempt, or null.</summary>
+    /// <summary>Returns the task's status if it is still the claim of the given attempt, or null otherwise.</summary>
     public static TaskStatus? StatusOf(WorkflowCells cells, AttemptId attempt) =>
         cells.StatusOf(attempt.Task) is { State: TaskState.Claimed or TaskState.Running } status
         && ClaimedAttempt.Of(cells.Id, attempt.Task, status) == attempt
             ? status
             : null;
 
-    /// <summary>What is known of the claim; from now on it is watched.</summary>
+    /// <summary>
+    /// Returns the tracked claim of an attempt. If there is none, starts to track it in place of the task's previous claim.
+    /// </summary>
     public ClaimWatch Watch(AttemptId attempt, TaskStatus status)
     {
         var task = store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task];
@@ -71,8 +73,9 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
     }
 
     /// <summary>
-    /// True when nobody will hear of the attempt again: its executor has started anew, was stopped or left for good, or answers no more. That it is held for dead is enough
-    /// only where the task may run again: one that stands still is dead to the others too, and ends what it began.
+    /// Returns true if no outcome can be expected for the attempt, because its executor has restarted, shut down, left the cluster or
+    /// stopped responding. Being declared dead is enough only if the task may run again. A stalled node also appears dead, but later
+    /// finishes the attempts that it started.
     /// </summary>
     public bool IsLost(ClaimWatch claim)
     {
@@ -82,18 +85,23 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         return isOver || (claim.MayRunAgain && call.Placement.IsDown(claim.Executor)) || claim.Unanswered * call.Settings.DispatchResend >= PatienceWith(claim);
     }
 
-    /// <summary>True where the executor is a stranger that is written as removed: a member of the cluster before a restore.</summary>
+    /// <summary>
+    /// Returns true if the executor is an unknown node that is recorded as removed, which means that it was a member before a restore.
+    /// </summary>
     public bool IsOfFormerCluster(ClaimWatch claim) =>
         call.Placement.Find(claim.Executor) is null && store.System.Removals.Find(claim.Executor)?.Epoch >= claim.ExecutorEpoch;
 
-    // Whatever became of its node, a worker has its lease to show up at another.
+    // Whatever has happened to its node, a worker has until the end of its lease to reconnect to another node.
     private bool IsAwaitedElsewhere(ClaimWatch claim) =>
         claim.MayMove && claim.Unanswered * call.Settings.DispatchResend < WorkerTiming.Lease;
 
-    // Without a new lease it has stopped by itself.
+    // An attempt under a majority lease stops by itself when the lease isn't renewed, so the planner needn't wait longer than that.
     private TimeSpan PatienceWith(ClaimWatch claim) => claim is { Ballot: not null, MayRunAgain: true } ? call.Settings.Lease : call.Settings.AnswerPatience;
 
-    /// <summary>The executor has no slot: the same attempt is granted anew. What was seen running was not handed back by the life that ran it.</summary>
+    /// <summary>
+    /// Marks an attempt that its executor didn't start, so that it gets another slot. The message is ignored if the attempt has been seen
+    /// running, because it then didn't come from the process that ran it.
+    /// </summary>
     public void OnHandedBack(AttemptId attempt)
     {
         if (!_claims.TryGetValue(attempt, out var claim) || store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Running }) return;
@@ -101,14 +109,14 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         Touch(attempt);
     }
 
-    /// <summary>A heartbeat: those attempts live.</summary>
+    /// <summary>Handles an executor's heartbeat, which lists its running attempts.</summary>
     public void OnRunning(NodeId executor, AttemptsRunning running)
     {
         foreach (var attempt in running.Attempts)
         {
             if (!_claims.TryGetValue(attempt, out var claim) || claim.Executor != executor)
             {
-                // Cancelled while its executor was taken for dead.
+                // The task may have been cancelled while its executor was considered dead.
                 if (store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Cancelled }) call.Send(executor, new StopAttempt(attempt));
                 continue;
             }
@@ -117,14 +125,16 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         }
     }
 
-    /// <summary>The claim's executor says that it runs.</summary>
+    /// <summary>Records that the claim's executor has reported the attempt as running.</summary>
     public void OnHeard(AttemptId attempt, ClaimWatch claim)
     {
         (claim.HeardTicks, claim.Unanswered) = (call.Now.Ticks, 0);
         MarkRunning(attempt);
     }
 
-    /// <summary>Looks after the claims: asks for what shows no sign, ends what is lost. Gives the workflows to plan anew.</summary>
+    /// <summary>
+    /// Probes the claims that have been silent, and finds those that are lost or handed back. Returns the workflows to plan again.
+    /// </summary>
     public SortedSet<WorkflowId> Tend()
     {
         var touched = new SortedSet<WorkflowId>();
@@ -146,25 +156,25 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
     /// <summary>Asks the executor to stop an attempt, unless the executor has restarted since it was given the attempt.</summary>
     public void SendStop(AttemptId attempt, ClaimWatch claim)
     {
-        // A worker may still be running the attempt, which stays open until that worker reconnects or its lease expires. An executor
-        // below level 5 doesn't get the epoch, and would answer that the attempt never began.
+        // A worker may still be running the attempt, which stays open until that worker reconnects or its lease expires. An executor below
+        // level 5 doesn't get the epoch, and would reply that the attempt never started.
         if (call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch) return;
         call.Send(claim.Executor, new StopAttempt(attempt) { ExecutorEpoch = claim.ExecutorEpoch });
     }
 
-    /// <summary>Forgets the claims of buckets that are not this node's any more.</summary>
+    /// <summary>Stops tracking the claims in buckets that this node no longer stores.</summary>
     public void OnPlacement()
     {
         foreach (var attempt in _claims.Keys.Where(attempt => !call.Placement.Holds(Buckets.BucketOf(attempt.Workflow.Place))).ToList()) Drop(attempt);
     }
 
-    /// <summary>The task has no claim to watch any more.</summary>
+    /// <summary>Stops tracking the task's claim, whichever attempt it belongs to.</summary>
     public void Forget(WorkflowId workflow, int task)
     {
         if (_claimOf.Remove((workflow, task), out var attempt) && _claims.Remove(attempt, out var claim)) Large.Remove(claim);
     }
 
-    /// <summary>The attempt has ended.</summary>
+    /// <summary>Stops tracking the claim of one attempt.</summary>
     public void Drop(AttemptId attempt)
     {
         if (!_claims.Remove(attempt, out var claim)) return;
@@ -174,7 +184,7 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
 
     private void Touch(AttemptId attempt) => store.Find(attempt.Workflow)?.Run?.Touch(attempt.Task);
 
-    // By hand, on the side of a partition where it had ended.
+    // A workflow with a running attempt can be deleted manually, on the side of a partition where it had finished.
     private bool IsDeleted(WorkflowId workflow) => store.Find(Buckets.BucketOf(workflow.Place))?.Forgotten.Find(workflow) is not null;
 
     private void Abandon(AttemptId attempt, ClaimWatch claim)
@@ -194,7 +204,8 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         claim.HeardTicks = call.Now.Ticks;
     }
 
-    // The dispatch, sent again, is the question: the executor shows that it runs, tells its end, or begins what it never heard of.
+    // The probe is the dispatch itself. The executor replies that the attempt is running, reports its outcome, or starts it if the first
+    // dispatch was lost.
     private void Ask(AttemptId attempt, ClaimWatch claim)
     {
         claim.SentTicks = call.Now.Ticks;
@@ -206,7 +217,7 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         else if ((claim.Dispatch ??= Rebuild(attempt, claim)) is { } dispatch) call.Send(claim.Executor, dispatch);
     }
 
-    // Until then the executor is not asked, so its silence does not count.
+    // The executor isn't probed until a quorum has the claim, so its silence until then doesn't count.
     private void AskWhenFirm(WorkflowCells cells, AttemptId attempt, ClaimWatch claim)
     {
         if (!firm.MaySend(cells, claim) || Rebuild(attempt, claim) is not { } dispatch) return;
@@ -214,11 +225,12 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         if (!claim.AwaitsQuorum) firm.Dispatch(cells, claim, dispatch, slot: null);
     }
 
-    // After a takeover the dispatch is made again from the cells, with what the claim gave: the executor knows the attempt and ignores a second one.
+    // After a takeover, the dispatch is rebuilt from the cells with the claim's recorded inputs. An executor that already has the attempt
+    // ignores the duplicate.
     private Dispatch? Rebuild(AttemptId attempt, ClaimWatch claim)
     {
         if (store.Find(attempt.Workflow) is not { Definition: not null } cells) return null;
-        // Nobody but who won the votes knows whether most owners have the claim on their disks: it begins from there or not at all.
+        // Only the planner that won the vote knows whether most owners have the claim on disk, so no other planner may dispatch it.
         if (claim.Ballot is not null) return null;
         if (cells.Definition.Tasks[attempt.Task].IsReplayed) return null;
         return CallArguments.Given(cells, attempt, claim.Executor) is { Failure: null } arguments

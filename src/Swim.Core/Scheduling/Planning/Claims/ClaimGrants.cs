@@ -19,14 +19,47 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Claims;
 
-/// <summary>Grants attempts. Every ready task is queued first, and gets its executor only when a slot credit is available.</summary>
+/// <summary>
+/// Takes a ready task through its limits and the ready queue, and then claims it: it stores which node runs the attempt, and sends that
+/// node the dispatch. Every ready task is queued first, and gets its executor only when a credit (a promised free slot) is available.
+/// </summary>
+/// <remarks>
+/// An attempt goes through these steps:
+/// <list type="number">
+/// <item>Ready. <c>Planner.NextAttemptOf</c> finds that the task's dependencies and retry delay allow an attempt, and <c>Planner.Start</c>
+/// calls <c>Enqueue</c>.</item>
+/// <item>Limits. <c>Admit</c> checks pauses and memory (<c>TryHold</c>), the circuit breaker (<c>CircuitBreakerTable.Allows</c>), and the
+/// concurrency and rate limits (<c>LimitGate.TryPass</c>). The component that blocks a task has it planned again later.</item>
+/// <item>Queue. The task waits in <c>ReadyQueue</c>, while <c>BacklogAdvertiser.Flush</c> asks executors for credits.
+/// <c>ReadyQueue.TakeNext</c> removes the first task for which a credit has arrived.</item>
+/// <item>Claim. The planner checks the task again and calls <c>Claim</c>, which repeats <c>Admit</c>, chooses the slot
+/// (<c>WorkStealingScheduler.Choose</c>) and resolves the arguments. <c>WriteClaimAndDispatch</c> then writes the CLAIMED status, whose
+/// timestamp is the attempt's fencing token. A <c>majority</c> task first needs the votes of <c>MajorityClaimCoordinator</c>.</item>
+/// <item>Dispatch. <c>DispatchBuilder.Build</c> creates the message, which leaves once the turn's log record is on disk.
+/// <c>SchedulerCore.OnDispatch</c> starts the attempt, or hands it back, which returns it to step 1 with the same number.</item>
+/// <item>Heartbeat. The executor reports the attempt every second, and <c>ClaimTracker.OnHeartbeat</c> marks it RUNNING. After a silence,
+/// <c>ClaimTracker.OnTick</c> resends the dispatch.</item>
+/// <item>Commit. The executor resends the outcome until <c>AttemptCommitter.Commit</c> has stored it. A failure that can be retried returns
+/// the task to step 1 after its delay.</item>
+/// <item>Loss. If <c>ClaimTracker.IsLost</c> becomes true instead, <c>Planner.OnClaimLost</c> records the loss. The task returns to step 1,
+/// or fails if it is <c>at_most_once</c> or poisoned.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>A task is claimed only while it is ready and unfinished, and while no pause applies to it.</item>
+/// <item>A task acquires its limits before its slot, so a task with a slot never waits for a permit.</item>
+/// <item>Within a generation, attempt numbers never decrease.</item>
+/// <item>A dispatch is sent only after its claim is stored, together with the inputs that the attempt uses.</item>
+/// <item>Waiting for limits or a slot stores nothing, so a new planner simply repeats steps 1 to 3.</item>
+/// </list>
+/// </remarks>
 internal sealed class ClaimGrants(
     ReplicaCall call, CellStore store, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends,
     Decisions decisions)
 {
     private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
 
-    // The end of a predecessor wakes those behind it. This pause is for one that vanishes without an end.
+    // When a job finishes, it wakes the jobs that wait for its key. This delay only matters if the job disappears without finishing.
     private static readonly TimeSpan PredecessorPause = TimeSpan.FromMinutes(1);
 
     private readonly EffectWriter _effects = new(call, writes);
@@ -44,6 +77,8 @@ internal sealed class ClaimGrants(
     {
         if (Admit(next, hasSlot: turn.Wish is not null) is not { } terms) return;
         Oldest.OnStart(next);
+
+        // A task without a slot preference has left the queue because it waited too long for a slot.
         if (terms.Failure is null && turn.Wish is { } wish)
             Claim(next, ChooseSlot(next, wish, turn), wish.Home);
         else FailUnstarted(next, terms.Failure ?? NoSlot(next.Task));
@@ -56,8 +91,10 @@ internal sealed class ClaimGrants(
         waiting.Retries.Add(new TaskRef(cells.Id, task.Index), time, isCritical: task.Scheduling.Priority == Priority.Critical);
     }
 
-    /// <summary>Returns why a ready task may not start. Adds this planner's own reasons to those of <see cref="Holds.Of"/>.</summary>
-    /// <remarks>Waiting for a journal's quorum isn't among them: <see cref="TryHold"/> checks that separately.</remarks>
+    /// <summary>
+    /// Returns the reason why a ready task may not start. Adds this planner's own reasons to those of <see cref="Holds.Of"/>.
+    /// </summary>
+    /// <remarks>Waiting for a journal's quorum isn't one of these reasons. <see cref="TryHold"/> checks that separately.</remarks>
     public HoldReason WhyHeld(WorkflowCells cells, TaskDefinition task)
     {
         if (WaitsForMemory(cells, task)) return HoldReason.OwnerMemoryFull;
@@ -93,7 +130,7 @@ internal sealed class ClaimGrants(
     private bool IsBlockedByMemory(WorkflowCells run) =>
         run.Method!.Journal.Work?.Ended.Count != 0 && writes.Memory.FailureOfWorkflow(run, 0) is not null;
 
-    // Returns null if the attempt must wait for something other than a slot, or has just been granted by a majority vote.
+    // Returns null if the attempt must wait for something other than a slot, or has just been claimed after a successful majority vote.
     private TaskTerms? Admit(NextAttempt next, bool hasSlot)
     {
         var (cells, task, generation, number) = next;
@@ -129,6 +166,7 @@ internal sealed class ClaimGrants(
         return learners + (health => waiting.Offers.Find(slot)?.Costs.Learn(task.Tool, health, call.Now.Since(claimedTicks)));
     }
 
+    // If the vote has already been won, this claims the attempt and returns false.
     private bool MayAskForVotes(NextAttempt next)
     {
         var (cells, task, generation, number) = next;
@@ -141,7 +179,8 @@ internal sealed class ClaimGrants(
         return false;
     }
 
-    // A decision goes where the last one went, which saves a replay. One that has failed there may do better elsewhere.
+    // A workflow method's decision goes to the same workers as its last one, which saves a replay. A decision that has failed there may do
+    // better elsewhere.
     private SlotSource ChooseSlot(NextAttempt next, SlotWish wish, Turn turn)
     {
         var method = next.Task.IsReplayed ? next.Cells.Method : null;
@@ -150,7 +189,8 @@ internal sealed class ClaimGrants(
         return slot;
     }
 
-    // Where votes are needed, the credit is set aside, and the task is planned anew once they are there.
+    // If the dispatch must wait for votes or a quorum, the credit is reserved instead of spent. A task that needs votes is planned again
+    // when they arrive.
     private void Claim(NextAttempt next, SlotSource slot, NodeId? home)
     {
         if (Resolve(next) is not { } arguments || TryHoldLarge(next.Cells, next.Task)) return;
@@ -219,6 +259,7 @@ internal sealed class ClaimGrants(
         call.Send(order.Slot.Executor, dispatch);
     }
 
+    // A task counts as stolen if it runs on a node other than its home, the node that its affinity key prefers.
     private void RecordSteal(WorkflowCells cells, TaskDefinition task, AttemptId attempt, NodeId executor, NodeId home)
     {
         call.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
@@ -243,11 +284,12 @@ internal sealed class ClaimGrants(
         return arguments.Failure is null ? arguments : null;
     }
 
-    // Home is the node by which the slot was chosen. CreditsUsed is 0 where the credit is set aside until the dispatch leaves.
+    // Home is the task's preferred node at the time that the slot was chosen. CreditsUsed is 0 if the credit is reserved until the dispatch
+    // is sent.
     private readonly record struct Order(SlotSource Slot, NodeId? Home, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments);
 }
 
-/// <summary>An attempt that the planner wants to begin.</summary>
+/// <summary>An attempt that the planner wants to start, and has not claimed yet.</summary>
 internal readonly record struct NextAttempt(WorkflowCells Cells, TaskDefinition Task, int Generation, int Number)
 {
     public bool NeedsVotes => Cells.Definition!.Consistency == WorkflowConsistency.Majority;

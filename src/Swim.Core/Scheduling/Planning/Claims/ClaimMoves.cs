@@ -10,10 +10,15 @@ using Swim.Core.Runs.Keys;
 
 namespace Swim.Core.Planning.Claims;
 
-/// <summary>Lets the claim of a worker's attempt follow the worker from node to node, and shows how far the attempt is.</summary>
+/// <summary>
+/// Handles the heartbeats of attempts that run on workers. A worker can reconnect to another node while its attempts keep running, so this
+/// class moves each claim to the node that now reports it. It also records the attempts' progress in memory.
+/// </summary>
 internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims)
 {
-    /// <summary>A node has heard the worker of an attempt. True where the attempt's progress is new.</summary>
+    /// <summary>
+    /// Handles a node's report that one of its workers is running an attempt. Returns true if the attempt's progress has changed.
+    /// </summary>
     public bool OnHeld(NodeId executor, ulong epoch, HeldAttempt held)
     {
         var attempt = held.Attempt;
@@ -35,7 +40,9 @@ internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter wr
         return held.Progress is { } progress && Show(run, attempt, progress);
     }
 
-    /// <summary>What an attempt was given is found by its executor, so it is recorded for the node that reports it now.</summary>
+    /// <summary>
+    /// Copies an attempt's recorded inputs to the node that reports it now, because the record's key includes the executor.
+    /// </summary>
     public void CopyInputs(WorkflowCells cells, AttemptId attempt, NodeId executor)
     {
         var key = KeyOf(attempt, executor);
@@ -64,7 +71,8 @@ internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter wr
         return true;
     }
 
-    // Progress may come fifty times a second.
+    // Tells the executor that the attempt holds a key, so that it waits for the handler to stop. The notice is rate-limited, because
+    // progress can be reported fifty times a second.
     private void TellOfKey(WorkflowCells cells, AttemptId attempt, ClaimWatch claim)
     {
         if (call.Now.Ticks < claim.KeyDueTicks || call.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;

@@ -5,51 +5,58 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Claims;
 
-/// <summary>What a planner knows, besides the cells, of a claim that it looks after.</summary>
+/// <summary>
+/// The planner's in-memory state for one claimed attempt, in addition to its stored status. <c>ClaimTracker</c> uses it to decide when to
+/// probe the executor, and when the attempt is lost.
+/// </summary>
 internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
 {
     public NodeId Executor { get; private set; } = executor;
     public ulong ExecutorEpoch { get; private set; } = executorEpoch;
 
-    // True where a worker in another process may run it, and so outlive the executor.
+    // True if a worker in another process may be running the attempt, which can then outlive its executor.
     public bool MayMove { get; set; }
 
-    // False for a task that may run at most once: what becomes of it only its executor can say.
+    // False for an `at_most_once` task. Only its executor can report what happened to it.
     public bool MayRunAgain { get; init; }
 
-    // How often it was asked since the last sign of it. Counted, not timed: a planner that stood still has asked nothing meanwhile.
+    // The number of probes since the last heartbeat. Probes are counted instead of timed, because a planner that stalled has sent none
+    // meanwhile.
     public int Unanswered { get; set; }
+    // The message to resend as a probe. It is null until it may be sent, and after a takeover until it has been rebuilt.
     public Dispatch? Dispatch { get; set; }
     public long HeardTicks { get; set; }
     public long SentTicks { get; set; }
     public bool HandedBack { get; set; }
     public bool StopSent { get; set; }
 
-    // Its dispatch leaves once a quorum has the claim.
+    // True while the dispatch waits for a quorum to confirm the claim.
     public bool AwaitsQuorum { get; set; }
 
-    // The term in which this node has made such a claim. It is null for one that was taken over.
+    // The consensus term in which this node made a claim that needs a quorum. It is null for a claim that was taken over.
     public Term? Term { get; set; }
 
-    // What it counts among the large claims; 0 for a small one.
+    // The bytes that `LargePayloadLimiter` counts for this claim, or 0 for a small claim.
     public int LargeBytes { get; set; }
 
-    // When its executor is told again that it has a concurrency key.
+    // The earliest time at which the executor is told again that the attempt has a concurrency key.
     public long KeyDueTicks { get; set; }
 
-    // Why it is stopped, where only its task is cancelled.
+    // The reason for the stop request if only this task is cancelled, and not its workflow.
     public TaskFailure? Cancellation { get; set; }
 
-    /// <summary>Is told how the attempt has ended. Null for most claims, and for all that were taken over.</summary>
+    /// <summary>
+    /// The callbacks that receive the attempt's outcome. It is null for most claims, and for all claims that were taken over.
+    /// </summary>
     public Action<AttemptHealth>? Learners { get; set; }
 
-    // The votes that renew its lease; null where the consistency is any.
+    // The vote that renews the attempt's lease, or null unless the workflow has `consistency: majority`.
     public MajorityBallot? Ballot { get; set; }
 
-    // A heartbeat answers a dispatch. A stop that was lost it does not: what runs on has not heard of it.
+    // A heartbeat confirms a dispatch, but not a stop request: an attempt that keeps running may never have received the request.
     public long LastSignTicks => StopSent ? SentTicks : Math.Max(HeardTicks, SentTicks);
 
-    // Its worker is at that node, which may be another than before.
+    // Records the node to which the attempt's worker is connected, which may have changed.
     public void Follow(NodeId node, ulong epoch)
     {
         if ((node, epoch) != (Executor, ExecutorEpoch))

@@ -11,10 +11,13 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Planning.Claims;
 
-/// <summary>Makes the message that starts an attempt.</summary>
+/// <summary>
+/// Builds the <c>Dispatch</c> message that tells an executor to start a claimed attempt. The message has everything that the executor
+/// needs, because the executor may not store the workflow.
+/// </summary>
 internal static class Dispatches
 {
-    /// <summary>The dispatch of a claimed attempt, without a credit.</summary>
+    /// <summary>Builds the dispatch of a claimed attempt. The caller sets its credit count.</summary>
     public static Dispatch Of(ReplicaCall call, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
@@ -46,7 +49,7 @@ internal static class Dispatches
         };
     }
 
-    /// <summary>The trace that the submitter was in; empty for none.</summary>
+    /// <summary>Returns the submitter's trace context, or an empty string if there is none.</summary>
     public static string TraceOf(WorkflowCells cells) =>
         cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
 
@@ -55,7 +58,7 @@ internal static class Dispatches
     {
         if (!cells.MayHave(CellKind.TaskCheckpoint)) return null;
         var first = Math.Max(Generations.OfKey(cells, task.Index, attempt.Generation), Generations.Since(cells, task, attempt.Generation));
-        // Iterate over cells, because the range can span billions of generations.
+        // This iterates over cells instead of generations, because the range can span billions of generations.
         return cells.OfTask(CellKind.TaskCheckpoint, task.Index).Select(static cell => (int)cell.Key.Subkey.B).Reverse()
             .Where(generation => generation == attempt.Generation || (generation >= first && generation < attempt.Generation))
             .Select(generation => TaskCheckpoint.Of(cells, attempt with { Generation = generation }))

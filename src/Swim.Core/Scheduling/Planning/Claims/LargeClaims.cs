@@ -5,28 +5,29 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning.Claims;
 
 /// <summary>
-/// Bounds the large arguments and results that are under way for one planner. Planner, executor and the streams between them each have
-/// copies, and the number of slots says nothing of their size. Design: docs/internals/state.md.
+/// Limits the total size of the large arguments and results in one planner's running attempts. The planner, the executor and the streams
+/// between them each hold copies, so the number of slots alone doesn't bound memory use. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class LargeClaims(CellStore store, Deadlines retries)
 {
-    // More than one, since some may have ended or become small meanwhile. Whoever is not woken comes back by its own time.
+    // Several tasks are woken when a large attempt finishes, because some may have finished or become small. A task that isn't woken is
+    // retried by its own timer.
     private const int WokenByEnd = 8;
 
     private readonly Queue<TaskRef> _line = [];
     private readonly HashSet<TaskRef> _inLine = [];
     private long _bytes;
 
-    /// <summary>True while the tasks of that workflow have to wait for large ones to end.</summary>
+    /// <summary>Returns true if the workflow's tasks must wait for large attempts to finish.</summary>
     public bool IsFullFor(WorkflowCells cells) => _bytes >= store.Commons.Shares.OfBuffer && BytesOf(cells) > 0;
 
-    /// <summary>The task is looked at when its turn in the line has come.</summary>
+    /// <summary>Queues a task, which is planned again after large attempts have finished.</summary>
     public void Await(TaskRef task)
     {
         if (_inLine.Add(task)) _line.Enqueue(task);
     }
 
-    /// <summary>The claim is of a task of that workflow whose arguments have just been made.</summary>
+    /// <summary>Counts a new claim, whose arguments have just been resolved.</summary>
     public void Add(ClaimWatch claim, WorkflowCells cells)
     {
         var weight = (int)Math.Min(store.Commons.Shares.WeightOf(BytesOf(cells)), int.MaxValue);
@@ -34,7 +35,7 @@ internal sealed class LargeClaims(CellStore store, Deadlines retries)
         claim.LargeBytes = weight;
     }
 
-    /// <summary>The claim is watched no longer.</summary>
+    /// <summary>Stops counting a claim, and wakes waiting tasks if the claim was large.</summary>
     public void Remove(ClaimWatch claim)
     {
         if (claim.LargeBytes == 0) return;
@@ -46,7 +47,7 @@ internal sealed class LargeClaims(CellStore store, Deadlines retries)
         }
     }
 
-    // The next task of a workflow is taken to be like the last.
+    // Estimates the size of a workflow's next task from its last one. Returns 0 for a small task.
     private static int BytesOf(WorkflowCells cells) =>
         cells.Run is { } run && Math.Max(run.LastArgumentBytes, run.LastResultBytes) is >= MemoryShares.LargeValueBytes and var bytes
             ? bytes

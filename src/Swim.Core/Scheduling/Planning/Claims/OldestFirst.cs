@@ -9,27 +9,29 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Claims;
 
 /// <summary>
-/// Lets one workflow at a time go on while an owner's memory is full: the oldest that has a task to start. It ends, is sealed, and so makes
-/// room for the others. Design: docs/internals/state.md.
+/// Lets only one workflow at a time start tasks while an owner's memory is nearly full. That workflow, called the leader, is the oldest one
+/// with a ready task. When it has finished and been archived, its memory is free for the others. If all workflows waited, no memory would
+/// ever be freed. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom memory, ClaimBook claims, Deadlines retries)
 {
-    // More than one, since some may have no slot or worker. Whoever is not woken comes back by its own time.
+    // Several tasks are woken, because some may have no slot or worker. A task that isn't woken is retried by its own timer.
     private const int WokenAtOnce = 8;
 
-    // A job that wakes can itself fill the memory, be held back, rest, and so make room again. So after this many rounds
-    // without a start, the line is woken only now and then.
+    // Waking a job can itself fill the memory. The job is then blocked, drops its derived state, and frees the memory again. To break this
+    // loop, waiters are woken only occasionally after this many rounds without a start.
     private const int RepeatsMax = 8;
 
-    // A workflow that has had no attempt for so long waits for something else, and must not hold up the others.
+    // A leader that has had no attempt for this long is waiting for something else, and must not block the others.
     private static readonly TimeSpan IdleTime = TimeSpan.FromMilliseconds(250);
 
-    // Within this time the owners have found that the last one can be sealed, and say so.
+    // Within this time, the owners find that the previous leader can be archived, and report that they are archiving.
     private static readonly TimeSpan SealingTime = TimeSpan.FromSeconds(3);
 
     private readonly SortedSet<Waiter> _line = [];
 
-    // Failed attempts use memory and free none, so failing tools share one attempt per IdleTime. Their tasks let the others pass.
+    // Failed attempts use memory and free none, so all failing tools share one attempt per LeaderIdleTimeout. Their tasks wait here, so
+    // that other tasks can overtake them.
     private readonly SortedSet<Waiter> _passed = [];
     private readonly HashSet<string> _failingTools = [];
     private long _pausedUntilTicks = long.MinValue;
@@ -39,12 +41,13 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     private (Waiter Place, long Ticks) _lastWoken;
     private int _repeats;
 
-    /// <summary>True if a task of the workflow that calls this tool has to wait for memory.</summary>
+    /// <summary>Returns true if a task of the workflow that calls this tool must wait for memory.</summary>
     public bool HoldsBack(WorkflowCells cells, string tool) => memory.IsFull(cells.Bucket) && (IsPaused(tool) || !MayGoOn(cells));
 
-    /// <summary>The task was held back. It is looked at when it is the oldest, or when there is room.</summary>
+    /// <summary>Queues a blocked task. It is planned again when it is the oldest, or when memory is available.</summary>
     public void Await(WorkflowCells cells, TaskDefinition task) => _line.Add(new(CreatedOf(cells), cells.Id, task.Index, task.Tool));
 
+    /// <summary>Records that a task is starting. If memory is full, its workflow becomes the leader.</summary>
     public void OnStart(NextAttempt next)
     {
         var (cells, task, _, attempt) = next;
@@ -55,7 +58,7 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
         memory.Overdraft.Add(cells);
     }
 
-    /// <summary>Wakes the oldest tasks that may go on.</summary>
+    /// <summary>Wakes the oldest tasks that may continue.</summary>
     public void Wake()
     {
         if (_line.Count + _passed.Count == 0) _failingTools.Clear();
@@ -114,7 +117,8 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
 
     private bool IsFree(Waiter waiter) => store.Find(waiter.Workflow) is { } first && memory.CanEmptyItself(first.Bucket) && MayLead(first);
 
-    // What the last ones have added has to leave first. If they wait instead, it may be for another one, which then goes on.
+    // A new leader must wait until the memory that earlier leaders added has been archived. If that doesn't happen, they may be waiting for
+    // another workflow, which is then allowed to continue.
     private bool MayLead(WorkflowCells cells) => _leader == cells.RootId || memory.Overdraft.Bytes < store.Commons.Shares.OfStep
         || (call.Now.Since(_activeTicks) >= SealingTime && !memory.IsBeingEmptied(cells.Bucket)
             && (HasBegun(cells) || memory.WhyNotGrow(cells.Bucket, 0) is null));

@@ -6,18 +6,20 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Claims;
 
 /// <summary>
-/// Gives the submitter's W3C trace context to HTTP requests as headers, and to programs as the variables that OpenTelemetry reads. It
-/// travels in the arguments, so an executor of any version passes it on.
+/// Passes the submitter's W3C trace context to built-in tools: as headers for HTTP requests, and as the environment variables that
+/// OpenTelemetry reads for programs. The context is added to the task's arguments, so an executor of any version passes it on.
 /// </summary>
 public static class ToolTrace
 {
-    // The HTTP tool refuses more.
+    // The HTTP tool rejects more headers than this.
     private const int HeadersMax = 64;
 
-    /// <summary>True for the tools that can pass a trace on.</summary>
+    /// <summary>Returns true if the tool can pass on a trace context.</summary>
     public static bool Concerns(string tool) => tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost or ToolCatalog.Shell;
 
-    /// <summary>The arguments stay as they are where they name a trace themselves, or have no room for one.</summary>
+    /// <summary>
+    /// Adds the trace context to the arguments. They are returned unchanged if they already have a trace context, or have no space for one.
+    /// </summary>
     internal static ReadOnlyMemory<byte> Into(string tool, ReadOnlyMemory<byte> arguments, string trace)
     {
         var (place, parent, state) =

@@ -10,7 +10,9 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// What a child starts with: its number of elements, and its input. <paramref name="Source"/> is as in <see cref="Lineage"/>.
+/// The input with which a child workflow starts, evaluated from the <c>replicas</c>, <c>input</c>, <c>matrix</c> or <c>foreach</c> argument
+/// of its control task. <c>Elements</c> is the number of times that the body runs. If a loop iterates over the results of another child,
+/// <paramref name="Source"/> is that child, and the input has only the hashes of those results. See <see cref="Lineage"/>.
 /// </summary>
 internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source = default)
 {
@@ -18,7 +20,10 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
 
     private static readonly ChildInput None = new(1, []);
 
-    /// <summary>From the arguments of <see cref="ControlTools.Run"/>. Of no use where the evaluation fails.</summary>
+    /// <summary>
+    /// Evaluates the arguments of a <see cref="ControlTools.Run"/> task. If the evaluation fails, <c>values</c> has the failure and the
+    /// result must be ignored.
+    /// </summary>
     public static ChildInput Of(JsonObject arguments, FlowValues values, ValueScope scope)
     {
         if (arguments["replicas"] is { } replicas) return new ChildInput(replicas.GetValue<int>(), []);
@@ -60,7 +65,7 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
         return Of([.. matrix.Rows()]);
     }
 
-    // Each item stands in an equal share of the combinations.
+    // Estimates the total size without building the combinations. Each item of an axis appears in an equal share of them.
     private static bool Fits(List<(string Name, List<DocumentNode> Items)> axes, double count, CallBudget budget)
     {
         var bytes = 0.0;

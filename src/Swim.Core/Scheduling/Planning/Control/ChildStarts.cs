@@ -9,7 +9,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Planning.Control;
 
-/// <summary>Starts children. The ID is made from the cause, so two planners that start the same child write the same cells.</summary>
+/// <summary>
+/// Starts the child workflows of control tasks, such as loops, groups and <c>run</c>. A child's ID is a hash of its parent, task, round,
+/// body and input, so two planners that start the same child write the same cells.
+/// </summary>
 internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agenda, ControlEnds controls)
 {
     public void Begin(ValueScope scope, TaskDefinition task, int round)
@@ -19,13 +22,13 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
         if ((values.Failure ?? TryBegin(scope, task.Flow.Body!, input, round)) is { } failure) controls.Refuse(scope, failure);
     }
 
-    /// <summary>Why it cannot start; null where it has.</summary>
+    /// <summary>Starts a child workflow. Returns null on success, or the reason why it can't start.</summary>
     public TaskFailure? TryBegin(
         ValueScope scope, WorkflowDefinition body, ChildInput input, int round, IReadOnlyList<TaskInput>? given = null)
     {
         var (parent, tasks) = (scope.Cells, (long)input.Elements * body.Tasks.Count);
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent, scope.Task!.Value, body), input.Elements);
-        // Also where it fails: that took as long.
+        // The budget is charged before the checks, because a child that is rejected took as much work.
         var parsed = JsonSize.InMemory(input.Json);
         store.Budget.Spend(definition.Length + (parsed / 2));
         if (CanonicalWorkflow.CheckSize(definition, input.Json) is { } size) return TooLarge(size);
@@ -49,7 +52,8 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
     private static DocumentError? FaultOf(ChildInput input) =>
         input.Json.Length == 0 || JsonDocumentReader.Read(input.Json).TryGet(out _, out var error) ? null : error;
 
-    // A workflow that a handler has returned may need a higher level than its parent.
+    // Applies the parent's settings to a child's body. A workflow that a handler has returned may need a higher language level than its
+    // parent.
     public static WorkflowDefinition Inherit(WorkflowCells cells, int task, WorkflowDefinition body)
     {
         var parent = cells.Definition!;
@@ -63,7 +67,8 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
         };
     }
 
-    // An element is named by its idempotency key, so the children that two sides start for it are one saga.
+    // The saga of a loop element is identified by the element's idempotency key, so the children that both sides of a partition start for
+    // it form one saga.
     private static Lineage InSaga(Lineage lineage, WorkflowCells parent, WorkflowDefinition body) => body.Group!.Kind == GroupKind.Saga
         ? lineage with { Saga = Math.Max(1, lineage.Key) }
         : lineage with { Saga = parent.SagaId, SagaChild = parent.SagaChild };
@@ -77,6 +82,8 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
             source);
     }
 
+    // Enforces the limit on the tasks in a whole tree. The cached count can be too high, so the tree is recounted before a child is
+    // rejected.
     private static bool TryGrow(WorkflowCells root, long tasks)
     {
         var memory = root.Run!.Memory;

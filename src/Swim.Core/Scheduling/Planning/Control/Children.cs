@@ -9,18 +9,24 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Control;
 
-/// <summary>Keeps a child and the task that runs it in step: the child stops with the task, and the task ends with the child.</summary>
+/// <summary>
+/// Keeps a child workflow consistent with the task that runs it: the child is stopped when the task is stopped, and the task finishes when
+/// the child does. After a partition, a task can have two children. The task's status names the one that it follows, and the other is
+/// stopped as superseded.
+/// </summary>
 internal sealed class Children(
     ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, ControlEnds controls, TaskEnds ends, ChildStarts starts)
 {
-    /// <summary>Has the open children that a task started look at it.</summary>
+    /// <summary>Replans the open children of a task, so that they react to a change in its status.</summary>
     public void Wake(RunState run, int task)
     {
         var last = new WorkflowId(ulong.MaxValue, ulong.MaxValue);
         foreach (var (_, child) in run.Memory.Children.GetViewBetween((task, default), (task, last))) agenda.Soon(child);
     }
 
-    /// <summary>Stops a child that is not wanted any more. False where the cells of its parent are behind: then it waits.</summary>
+    /// <summary>
+    /// Stops a child that is no longer needed. Returns false if the child must wait, because some of its parent's cells haven't arrived.
+    /// </summary>
     public bool MayPlan(WorkflowCells child, Lineage lineage)
     {
         if (child is not { Parent: { Run: { } run } parent, Root: not null }) return false;
@@ -36,6 +42,7 @@ internal sealed class Children(
         return true;
     }
 
+    /// <summary>Updates a task from the child that it follows, once that child has finished or if it is missing.</summary>
     public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedChild followed)
     {
         var child = cells.Child(followed.Id);
@@ -44,10 +51,10 @@ internal sealed class Children(
         else if (!status.State.IsTerminal()) GoOnWithout(cells, task, status, followed, child);
     }
 
-    // False for a child that was stopped before it could say how its task ends.
+    // Returns false for a child that was stopped before it could determine its task's outcome.
     private static bool HasVerdict(WorkflowCells child, TaskStatus status)
     {
-        // An element that somebody rolls back after its success leaves the tasks around it as they are.
+        // If a user rolls back a loop element after it has succeeded, the enclosing tasks keep their outcomes.
         if (child.Phase == WorkflowPhase.RollingBack) return child.Cause != StopCause.RolledBack || !status.State.IsTerminal();
         var isStopped = (child.Run!.IsCutShort && child.Cause is not (StopCause.Timeout or StopCause.Failed)) || IsDropped(child);
         return !isStopped || (status.State == TaskState.Succeeded && HasUndoneSuccess(child));
@@ -64,17 +71,19 @@ internal sealed class Children(
         else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1, followed.Round);
     }
 
-    // Stopped as not needed, but not by its own rule; or a merge took away the majority that it had. A retry may fail.
+    // Returns true if tasks were stopped as not needed although the child's own completion rule isn't met, for example because a merge took
+    // away its majority. After a manual retry, the child may fail instead.
     private static bool IsDropped(WorkflowCells child) => child.Run!.Rules.Elements.All.NotNeeded > 0
         && !(child.Definition!.Group!.Completion.EndsEarly && (child.HasRetries || new ChildEnd(child).IsMet));
 
-    // By an earlier rejection, by 'on_winner_change', or by a rollback.
+    // A success can be revoked by an earlier rejection, by 'on_winner_change', or by a rollback.
     private static bool HasUndoneSuccess(WorkflowCells child) => child.Phase == WorkflowPhase.RollingBack
         || (child.Run!.CountOf(TaskState.Failed) > 0
             && child.Definition!.Tasks.Any(task => child.Run![task.Index] == TaskState.Failed && child.ResultsOf(task.Index).Any(
                 cell => RunPayloads.Result(cell).Generation < child.StatusOf(task.Index)!.Generation)));
 
-    // True where the status wins over the one that was written with the child, so that one need not be waited for.
+    // Returns true if the task's status outranks the status that was written with this child, so there is no need to wait for that status
+    // to arrive.
     private static bool IsBeaten(WorkflowCells child, Lineage lineage, TaskStatus? status) => status is not null
         && ((status.Generation, status.Rank, status.Attempt).CompareTo((lineage.Round, 0, lineage.Attempt)) is var order && order != 0
             ? order > 0
@@ -85,7 +94,7 @@ internal sealed class Children(
         if (child.Phase == WorkflowPhase.Active) writes.WriteStop(child, cause, by);
     }
 
-    // A third side took the child for superseded. Its tasks keep their idempotency keys.
+    // The child is missing, or a third side of a partition considered it superseded. The new child's tasks keep their idempotency keys.
     private void BeginAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt, int round)
     {
         if (task is { Flow.Body: null, AtMostOnce: true })
@@ -106,10 +115,13 @@ internal sealed class Children(
     private void Compare(WorkflowCells cells, TaskDefinition task, TaskStatus status, WorkflowCells child)
     {
         var (memory, definition) = (child.Run!.Memory, child.Definition!);
+
+        // The comparison is skipped if neither the child nor the task's status has changed since the last one.
         if (memory.Compared == (child.Version, status.Timestamp.Value) || cells.Run![task.Index] != status.State) return;
         store.Budget.Spend(definition.Tasks.Count * CallBudget.OfItem);
         var end = new ChildEnd(child).Judge();
-        // The rule was met on one side. That stands unless a success was undone; the cells that tell of it may be on their way.
+        // The completion rule was met on one side of a partition. That success stands unless it was revoked, because the cells that justify
+        // it may still be in transit.
         var isBehind = status.State == TaskState.Succeeded && end.Failure is not null && !HasUndoneSuccess(child)
             && (definition.OnWinnerChange == WinnerChangePolicy.Accept || definition.Group!.Completion.EndsEarly);
         if (isBehind || controls.Settle(cells, task, status, end))

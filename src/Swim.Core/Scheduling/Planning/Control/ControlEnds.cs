@@ -12,12 +12,16 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// Writes the status of control tasks. One that has ended is corrected when a merge changes what it follows: a success replaces a
-/// failure, and another result comes in a new generation, which <c>on_winner_change</c> then answers.
+/// Writes the statuses of control tasks, which run a child workflow or a wait and need no executor. If a merge changes the child or event
+/// after the task has finished, the task is corrected. A success replaces a failure, and a different result is written in a new generation,
+/// to which <c>on_winner_change</c> then applies.
 /// </summary>
 internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, Rounds rounds, TaskEnds ends)
 {
-    /// <summary>Claims the task, without executor or votes. Unless <paramref name="given"/> says otherwise, on the winners.</summary>
+    /// <summary>
+    /// Marks the task as running, without an executor or votes. Its recorded inputs are <paramref name="given"/>, or by default the current
+    /// results of its dependencies.
+    /// </summary>
     public void Begin(ValueScope scope, Followed follows, IReadOnlyList<TaskInput>? given = null)
     {
         var (cells, task) = (scope.Cells, scope.Task!.Value);
@@ -29,14 +33,16 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
             ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, given ?? StaleInputs.Winners(cells, cells.Definition!.Tasks[task]));
     }
 
-    /// <summary>The task cannot begin.</summary>
+    /// <summary>Fails a task that can't start, or retries it later if the values that it needs haven't arrived.</summary>
     public void Refuse(ValueScope scope, TaskFailure failure)
     {
         if (failure == FlowCodes.NotHereYet) agenda.Later(scope.Cells.Id, scope.Task!.Value);
         else ends.FailUnclaimed(scope.Cells, scope.Cells.Definition!.Tasks[scope.Task!.Value], scope.Generation, scope.Attempt, failure);
     }
 
-    /// <summary>False where it has to be tried again, which is seen to.</summary>
+    /// <summary>
+    /// Writes or corrects the task's outcome. Returns false if cells are missing, in which case a retry has been scheduled.
+    /// </summary>
     public bool Settle(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
     {
         var isSettled = end.Failure != FlowCodes.NotHereYet
@@ -45,7 +51,8 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
         return isSettled;
     }
 
-    // Its inputs are found by the token alone, and a timer wakes both sides of a partition in the same millisecond.
+    // A control task's inputs are keyed by its token alone, and a timer wakes both sides of a partition in the same millisecond. So the
+    // token must be unique to this planner.
     private HlcTimestamp NextToken(WorkflowCells cells, int task) => cells.Definition!.Tasks[task].RecordsInputs
         ? new HlcTimestamp(MajorityTokens.Next(store.Clock, call.Now, call.Self, [.. call.Placement.Map.HomeOwners(cells.Bucket)]))
         : writes.Tick();
@@ -53,6 +60,8 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
     private bool End(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
     {
         var stands = end.Failure is not null ? !status.State.IsTerminal() : IsLast(cells, task, status, end);
+
+        // A finished task keeps its failure, except that a rejection that was sent in time replaces a timeout after a merge.
         if (stands == true) Write(cells, task, status, end, status.Detail.Token);
         else if ((status.Detail.Failure.Code, end.Failure?.Code) is (FlowCodes.Timeout, FlowCodes.Rejected))
             Replace(cells, task, status, end, status.Detail.Token);
@@ -68,7 +77,7 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
         if (Generations.HasFinalResult(cells, task)) return true;
         var result = RunPayloads.Result(cell);
         if (end.Failure is null && result.Hash == Blob.FingerprintOf(end.Json)) return true;
-        // What its writer had seen may still be on its way.
+        // The cells that the result's writer had seen may still be in transit.
         if (!cells.Home!.Context.Contains(cell.Dot)) return false;
         var stands = end.Failure is null ? IsLast(cells, task, status, end) : true;
         if (stands == true) Replace(cells, task, status, end, result.Token);

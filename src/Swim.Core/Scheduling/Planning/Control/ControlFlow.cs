@@ -12,8 +12,9 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// The planner's part in control flow: conditions, control tasks, and the end of a workflow by time or by its completion rule. Design:
-/// docs/internals/execution.md.
+/// The part of the planner that handles control flow: <c>when</c> conditions, control tasks (child workflows and waits), and stopping a
+/// workflow at its timeout or when its completion rule is met. <c>Planner</c> calls <c>Prepare</c> before it plans a workflow's tasks, and
+/// <c>Conclude</c> afterward. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class ControlFlow
 {
@@ -48,7 +49,10 @@ internal sealed class ControlFlow
 
     public Rollbacks Rollbacks { get; }
 
-    /// <summary>Before the tasks of a workflow are looked at. False where they cannot be yet.</summary>
+    /// <summary>
+    /// Handles events, pauses, timeouts and completion rules before a workflow's tasks are planned. Returns false if the tasks can't be
+    /// planned yet.
+    /// </summary>
     public bool Prepare(WorkflowCells cells, RunState run)
     {
         if (cells.EventCount > 0) _waits.Deliver(cells);
@@ -68,7 +72,9 @@ internal sealed class ControlFlow
         return true;
     }
 
-    /// <summary>After they were looked at. Gives the parent of a child that has ended, to be planned in the same record.</summary>
+    /// <summary>
+    /// Completes the planning of a workflow. If it is a finished child, returns its parent, which must be planned in the same log record.
+    /// </summary>
     public WorkflowCells? Conclude(WorkflowCells cells, RunState run)
     {
         if (cells.IsPaused) LiftPauseOfEnded(cells.Root!);
@@ -83,7 +89,9 @@ internal sealed class ControlFlow
         return parent;
     }
 
-    /// <summary>True for a task that the planner has begun itself; all is done for it that can be.</summary>
+    /// <summary>
+    /// Updates a task that is following a child workflow or a wait. Returns true for such a task, which needs no further planning.
+    /// </summary>
     public bool Follow(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Rounds.KeepSuccess(cells, task);
@@ -98,7 +106,10 @@ internal sealed class ControlFlow
         return true;
     }
 
-    /// <summary>True where the task lies in a retried element without a place. The loop wakes it when that changes.</summary>
+    /// <summary>
+    /// Returns true if the task is inside a retried loop element that must wait for the loop's concurrency limit. The loop wakes the task
+    /// when the element is admitted.
+    /// </summary>
     public static bool AwaitPlace(WorkflowCells cells, TaskDefinition task)
     {
         if (RetriedElements.HolderOf(cells, task.Index) is not var (loop, holder)) return false;
@@ -108,7 +119,10 @@ internal sealed class ControlFlow
         return true;
     }
 
-    /// <summary>True where the task's condition holds. Else it is skipped, or has failed.</summary>
+    /// <summary>
+    /// Returns true if the task's <c>when</c> condition is true. Otherwise, records that the task is skipped, or that the condition
+    /// couldn't be evaluated.
+    /// </summary>
     public bool Allows(WorkflowCells cells, TaskDefinition task, int generation)
     {
         if (task.Flow.When is not { } when) return true;
@@ -120,6 +134,7 @@ internal sealed class ControlFlow
         return false;
     }
 
+    /// <summary>Starts a control task: a child workflow, a wait, or a task that fails with a given code and message.</summary>
     public void Begin(WorkflowCells cells, TaskDefinition task, int generation)
     {
         _store.Budget.Spend(CallBudget.OfEvaluation);
@@ -145,7 +160,7 @@ internal sealed class ControlFlow
         else _writes.WriteStop(cells, StopCause.Timeout);
     }
 
-    // A stamp in the future tells no age. The time since this planner first saw that stamp is never too long.
+    // A timestamp in the future gives no usable age. The time since this planner first saw that timestamp is a safe lower bound.
     private long AgeMs(WorkflowCells cells)
     {
         var (begun, run) = (cells.Entered?.Timestamp ?? cells.Created, cells.Run!);
@@ -174,7 +189,7 @@ internal sealed class ControlFlow
         held.Clear();
     }
 
-    // A merge can open a child of a workflow that has ended. That workflow is not shown as paused, so nobody would resume it.
+    // A merge can reopen a child of a finished workflow. That workflow isn't shown as paused, so no user would resume it.
     private void LiftPauseOfEnded(WorkflowCells root)
     {
         if (root.IsOpen) return;

@@ -4,21 +4,25 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// The combinations of some lists, without those that <c>exclude</c> names. Entries that name the same lists are looked up together, so
-/// the work grows with the number of combinations and of such sets, not with the number of entries or the size of values.
+/// Computes the combinations of a <c>matrix</c> loop: the Cartesian product of its lists (axes), without the combinations that match an
+/// <c>exclude</c> entry. Entries that name the same axes are looked up together in a hash set. The work therefore grows with the number of
+/// combinations and of such sets, not with the number of entries or the size of the values.
 /// </summary>
 internal sealed class Matrix
 {
     private readonly IReadOnlyList<(string Name, List<DocumentNode> Items)> _axes;
 
-    // For each list that 'exclude' names: the first item with each text, and that for each item.
+    // These are filled only for the axes that 'exclude' names. They map a text, or an item's index, to the index of the first item with the
+    // same text.
     private readonly Dictionary<string, int>?[] _firstByText;
     private readonly int[]?[] _firstEqual;
 
-    // By the lists that are named, as bits.
+    // The key has one bit for each axis that an entry names. The values are the entries' item indexes, encoded by KeyOf.
     private readonly SortedDictionary<int, HashSet<int>> _excluded = [];
 
-    /// <summary>Of at most 16 lists, none of them empty, whose combinations an int can count.</summary>
+    /// <summary>
+    /// Creates a matrix of at most 16 lists. No list may be empty, and the number of combinations must fit in an <c>int</c>.
+    /// </summary>
     public Matrix(IReadOnlyList<(string Name, List<DocumentNode> Items)> axes, DocumentNode exclude)
     {
         _axes = axes;
@@ -28,13 +32,13 @@ internal sealed class Matrix
         foreach (var entry in exclude.Items) Exclude(entry);
     }
 
-    /// <summary>How many combinations there are, excluded ones too.</summary>
+    /// <summary>The number of combinations, including the excluded ones.</summary>
     public int Count { get; }
 
-    /// <summary>How many values <see cref="Rows"/> compares.</summary>
+    /// <summary>The number of values that <see cref="Rows"/> compares.</summary>
     public long Work => Count * _excluded.Keys.Sum(static named => (long)int.PopCount(named));
 
-    /// <summary>The first list varies slowest.</summary>
+    /// <summary>Returns the combinations that aren't excluded. The first list varies slowest.</summary>
     public IEnumerable<DocumentNode> Rows()
     {
         var picks = new int[_axes.Count];
@@ -47,7 +51,7 @@ internal sealed class Matrix
         }
     }
 
-    // 8 and "8" are the same version.
+    // Values are compared as text, so that 8 and "8" are the same version.
     private static string TextOf(DocumentNode value) =>
         value.Kind == DocumentKind.Text ? value.Value : System.Text.Encoding.UTF8.GetString(CanonicalJson.Write(value));
 
@@ -74,6 +78,7 @@ internal sealed class Matrix
         return first;
     }
 
+    // Encodes the picked items of the masked axes as one mixed-radix number.
     private int KeyOf(int named, int[] picks)
     {
         var key = 0;

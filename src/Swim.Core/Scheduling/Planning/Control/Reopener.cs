@@ -10,7 +10,10 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning.Control;
 
-/// <summary>Writes the new generations of a retry by hand.</summary>
+/// <summary>
+/// Carries out a manual retry. A finished task never changes within its generation, so each retried task gets a new generation, as does
+/// each finished workflow that contains one.
+/// </summary>
 internal sealed class Reopener(ReplicaCall call, RunWriter writes)
 {
     private const int ToldMax = 1_000;
@@ -19,12 +22,14 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
 
     public void Reopen(IReadOnlyList<Reopening> tasks)
     {
-        // Parents first. A workflow that runs keeps its generation, so a cancel from elsewhere still counts.
+        // Parents come first. A workflow that is still running keeps its generation, so that a concurrent cancellation on another node
+        // still applies.
         var ended = tasks.Select(static task => task.Cells).Distinct().Where(static cells => !cells.IsOpen).OrderBy(DepthOf).ToList();
         ended.ForEach(Activate);
         foreach (var task in tasks) Reopen(task);
     }
 
+    /// <summary>Makes a finished workflow active again, in a new generation.</summary>
     public void Activate(WorkflowCells cells)
     {
         var entry = new PhaseEntry(cells.Generation + 1, WorkflowPhase.Active, StopCause.None) { Outer = cells.Parent?.Generation ?? 0 };
@@ -37,7 +42,7 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
     {
         var (cells, task) = (one.Cells, one.Cells.Definition!.Tasks[one.Task]);
         var (status, given) = (cells.StatusOf(one.Task)!, StaleInputs.OfStatus(cells, task, evenCancelled: true)?.Inputs ?? []);
-        // The keys of a workflow method do not depend on its generation.
+        // The idempotency keys of a workflow method don't depend on its generation.
         if (!task.IsReplayed) WriteKey(one, task, status);
         var stamp = writes.Tick();
         var next = new TaskStatus(status.Generation + 1, TaskState.Pending, 0, stamp, call.Self, TaskStatusDetail.Empty);
@@ -48,13 +53,14 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
         if (resumes) writes.WriteInputs(ClaimedAttempt.Of(cells.Id, one.Task, next), NodeId.None, given);
     }
 
-    // Only its status has the new time. If the delay began again, it would take its original time from the input.
+    // Only the status has a rescheduled delay's new time. If the delay started again, it would take its original time from the input.
     private static bool IsRescheduledDelay(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
         status.State == TaskState.Cancelled && cells.FollowedBy(task.Index, status) is FollowedWait && !task.Arguments.ContainsKey("event")
         && task.Flow.Section == Section.Tasks && task.DependsOn.All(earlier => cells.StatusOf(earlier)?.State == TaskState.Succeeded)
         && cells.Root!.OfKind(CellKind.Intervention).Any(cell => cell.Timestamp.PhysicalMs >= status.Detail.StartedUnixMs
             && CellPayloads.Read(cell, Intervention.Read).Kind == HistoryKind.Rescheduled);
 
+    // Records which generation the idempotency key comes from, and the earliest generation whose late success still finishes the task.
     private void WriteKey(Reopening one, TaskDefinition task, TaskStatus ended)
     {
         var (next, hasSucceeded) = (ended.Generation + 1, ended.State == TaskState.Succeeded);
@@ -64,7 +70,8 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
         writes.Write(new CellKey(one.Cells.Id, CellKind.Reopened, Generations.KeyOf(one.Task, next, key, since)), Note.Encode(was));
     }
 
-    // A failure without an attempt stands only in the status, which the retry replaces. The history gets it, as far as the record has room.
+    // A failure without an attempt is stored only in the status, which the retry replaces. So it is copied to the history, as far as the
+    // log record has space.
     private string FailureOf(Reopening one, TaskStatus ended)
     {
         const int CodeBytesMax = 32, MessageBytesMax = 512;

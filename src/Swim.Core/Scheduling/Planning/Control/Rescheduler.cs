@@ -8,14 +8,14 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// Moves the time for which a task waits, by writing its status again. That status wins by its later stamp, and loses against the next
-/// attempt and against any end.
+/// Changes the time at which a delayed or retrying task is due, by rewriting its status. The new status wins over the old one because its
+/// timestamp is later, and loses to the next attempt and to any outcome.
 /// </summary>
 internal sealed class Rescheduler(ReplicaCall call, RunWriter writes)
 {
     /// <summary>
-    /// Returns the tasks of a workflow and its children that wait for a delay, or for a retry that is not due yet. A wait for an event is
-    /// none of them.
+    /// Returns the tasks of a workflow and its children that are waiting for a delay, or for a retry that isn't due yet. Waits for events
+    /// are not included.
     /// </summary>
     public List<(WorkflowCells Cells, TaskDefinition Task)> MovableOf(WorkflowCells top) =>
     [

@@ -9,25 +9,30 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning.Control;
 
-/// <summary>Starts the workflow that a handler returned. From then on its task is like one with <c>run</c>.</summary>
+/// <summary>
+/// Validates a workflow that a handler has returned as its result, and starts it as a child. From then on, the handler's task behaves like
+/// a <c>run</c> task, and finishes when the child does.
+/// </summary>
 internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWriter writes, ChildStarts starts, TaskEnds ends)
 {
-    /// <summary>How deep recursion may go.</summary>
+    /// <summary>The maximum nesting depth of child workflows, which bounds recursion.</summary>
     public const int DepthMax = 100;
 
-    /// <summary>False where it has to be reported again.</summary>
+    /// <summary>
+    /// Starts the returned workflow, or fails the task. Returns false if neither is possible yet, so the executor must resend the outcome.
+    /// </summary>
     public bool TryCommit(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
     {
         if (status is not null && (status.IsControl || status.State.IsTerminal())) return true;
         if (cells.Root is not { } root || store.System.Level.Value < TaskFlow.Level) return false;
         var (attempt, (canonical, input)) = (ended.Attempt, ReturnedWorkflow.Decode(ended.Outcome.Output));
         var (task, given) = (cells.Definition!.Tasks[attempt.Task], GivenTo(cells, attempt, executor));
-        // The claim was made on another side, and is still on its way.
+        // The claim was made on another side of a partition, and its cells haven't arrived yet.
         if (task.Inputs.Count > 0 && given is null && status?.Detail.Token != attempt.Token) return false;
         var body = WorkflowReader.FromCanonical(canonical.Span, call.Settings.Level).Definition;
         if (store.System.Level.Value < body?.Level) return false;
         if (attempt.Attempt == int.MaxValue) return true;
-        // One more than any attempt of the handler, so that no late word of those counts.
+        // The number is higher than that of any attempt of the handler, so that late reports from those attempts are ignored.
         var next = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
         var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = next };
         var detail = TaskStatusDetail.Empty with { Executor = executor };
@@ -40,7 +45,7 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
         return true;
     }
 
-    // The child comes from these results, whichever have won since.
+    // The child is based on the results that the handler received, even if a merge has replaced them since.
     private static IReadOnlyList<TaskInput>? GivenTo(WorkflowCells cells, AttemptId attempt, NodeId executor)
     {
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
@@ -53,7 +58,7 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
     public static WorkflowDefinition Inherit(WorkflowDefinition body, Priority priority) =>
         body with { Tasks = [.. body.Tasks.Select(task => Inherit(task, priority))] };
 
-    // The canonical form does not tell 'normal' from no priority.
+    // The canonical form doesn't distinguish 'normal' from no priority, so both inherit the parent's priority.
     private static TaskDefinition Inherit(TaskDefinition task, Priority priority) => task switch
     {
         { Flow.Body: { } body } => task with { Flow = task.Flow with { Body = Inherit(body, priority) } },
@@ -61,7 +66,7 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
         _ => task,
     };
 
-    // It may do what the submitted document may.
+    // Returns the reason why the workflow is rejected, or null. It may only do what the submitted document is allowed to do.
     public static string? WhyNot(WorkflowCells root, WorkflowCells parent, TaskDefinition task, WorkflowDefinition? body)
     {
         if (body is not { Group: null }) return "cannot be read by this version";

@@ -9,19 +9,22 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Planning.Control;
 
-/// <summary>Decides <c>until</c>, in the call that takes in a round's success. Only the last round has a result.</summary>
+/// <summary>
+/// Repeats a task until its <c>until</c> condition is true. Each round is a generation of the task, and the condition is evaluated in the
+/// turn that receives the round's success. Only the last round stores a result.
+/// </summary>
 internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
 {
     /// <summary>
-    /// True where the success ends the task. False where the next round or a failure was written in its place; null where that cannot be
-    /// told here yet.
+    /// Returns true if the success finishes the task, and false if the next round or a failure was written instead. Returns null if the
+    /// values that the condition needs haven't arrived.
     /// </summary>
     public bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus round, Func<FlowValues, DocumentNode> output)
     {
         if (task.Flow.Until is not { } until) return true;
         if (!cells.Run!.Rules.HasValues(task)) return null;
         var values = new FlowValues();
-        // The correction of a child's result is a generation, but no round.
+        // Correcting a child's result creates a generation, but doesn't count as a round.
         var generation = cells.RoundOf(task.Index, round);
         var scope = new ValueScope(cells, task.Index) { Own = output(values), Generation = generation, Attempt = round.Attempt };
         if (values.Holds("until", until, scope) && values.Failure is null) return true;
@@ -33,11 +36,15 @@ internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
         return false;
     }
 
-    /// <summary>A success that comes late stands against a later round, and against a retry with the same key.</summary>
+    /// <summary>
+    /// Copies a success from an earlier generation into the current one. A late success takes precedence over a later round, and over a
+    /// retry with the same idempotency key.
+    /// </summary>
     public void KeepSuccess(WorkflowCells cells, TaskDefinition task)
     {
         if (cells.StatusOf(task.Index) is not { State: not TaskState.Succeeded } status) return;
-        // A result does not say which child gave it. Where it must follow one, a new child runs with the same keys.
+        // A result doesn't say which child produced it. If the task must follow a child, a new child runs with the same idempotency keys
+        // instead.
         if (task.Flow.Body is not null && !Generations.HasFinalResult(cells, task)) return;
         if (cells.ResultsOf(task.Index).Min(RunOrder.OfResults) is not { } cell || RunPayloads.Result(cell) is not { } result) return;
         if (result.Generation >= status.Generation || result.Generation < Generations.Since(cells, task, status.Generation)) return;

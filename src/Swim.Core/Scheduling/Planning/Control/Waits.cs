@@ -12,7 +12,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Planning.Control;
 
-/// <summary>Runs <see cref="ControlTools.Wait"/>. A wait costs its status, a timer and an entry under its event's name.</summary>
+/// <summary>
+/// Runs <see cref="ControlTools.Wait"/> tasks, which wait for a delay or an event (signal). A wait uses no slot: it costs only its status,
+/// a timer, and an in-memory listener under the event's name.
+/// </summary>
 internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, ControlEnds controls, TaskEnds ends)
 {
     public void Begin(ValueScope scope)
@@ -26,7 +29,10 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
         else controls.Begin(scope, new FollowedWait(after, Math.Min(WaitTerms.DeadlineMs(arguments, call.Now.WallMs), DueByMsOf(scope))));
     }
 
-    /// <summary>Also after its end: an earlier event may arrive from the other side of a partition.</summary>
+    /// <summary>
+    /// Finishes a wait if its event or deadline has come. This is also called for a finished wait, because an earlier event may arrive from
+    /// the other side of a partition.
+    /// </summary>
     public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait)
     {
         var isOpen = !status.State.IsTerminal();
@@ -37,10 +43,12 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
         else if (isOpen) agenda.Later(cells.Id, task.Index);
     }
 
-    /// <summary>Has the waits of a top-level workflow's tree look at its new events.</summary>
+    /// <summary>Replans the waits in a workflow's tree that are listening for its new events.</summary>
     public void Deliver(WorkflowCells root)
     {
         var memory = root.Run!.Memory;
+
+        // NewEvents is null if the listeners may be incomplete, as after a takeover. All waits are then checked.
         var due = memory.NewEvents?.SelectMany(name => memory.Listeners.GetValueOrDefault(name) ?? []) ?? root.Tree().SelectMany(WaitsOf);
         foreach (var (workflow, task) in due)
         {
@@ -50,6 +58,7 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
         memory.NewEvents = [];
     }
 
+    // A debounced job with a maximum delay has a deadline that also ends its initial delay.
     private static long DueByMsOf(ValueScope scope) =>
         scope.Cells.Submission!.Terms is { DueByMs: > 0 and var dueByMs } && scope.Cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
             ? dueByMs
@@ -75,17 +84,17 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
         controls.Settle(cells, task, status, EndOf(task, name, payload));
     }
 
-    // With 'until', the document itself says what to make of a refusal.
+    // A payload with `approved: false` fails the wait. With 'until', the document itself decides what a rejection means.
     private static ControlEnd EndOf(TaskDefinition task, string name, byte[] payload) =>
         task.Flow.Until is null && Values.Of(payload).Members.Any(IsRefusal)
             ? ControlEnd.Failed(FlowCodes.Rejected, $"'{name}' was rejected: {System.Text.Encoding.UTF8.GetString(payload)}")
             : new ControlEnd(payload);
 
-    // .NET writes 'Approved'. Where a payload has several spellings, one no is enough.
+    // .NET serializers write 'Approved', so case is ignored. If a payload has several spellings, one negative value is enough.
     private static bool IsRefusal(DocumentMember member) =>
         member.Name.Equals("approved", StringComparison.OrdinalIgnoreCase) && SaysNo(member.Value);
 
-    // Forms and shell scripts send text.
+    // Forms and shell scripts send strings instead of Booleans.
     private static bool SaysNo(DocumentNode answer) =>
         answer.Kind == DocumentKind.Boolean ? !answer.IsTrue : answer.Value.Trim().ToUpperInvariant() is "FALSE" or "NO" or "0";
 

@@ -8,20 +8,24 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning.FollowUps;
 
 /// <summary>
-/// Releases the workflows that wait for the end of another. Both lie in one bucket, so their planner reads the parent's cells, and no
-/// message is needed. Design: docs/internals/jobs.md.
+/// Starts or stops continuations, which are workflows that wait for another workflow (their parent) to finish. A continuation is in its
+/// parent's bucket, so its planner reads the parent's cells directly and needs no messages. Design: docs/internals/jobs.md.
 /// </summary>
 internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, PackLoads loads)
 {
-    // This is the pause before the next look at a parent that is missing, or whose history file could not be read.
+    // The delay before the next check of a parent that is missing, or whose history file could not be read.
     private const long RetryMs = 10_000;
 
     private readonly Dictionary<WorkflowId, (WorkflowState Seen, SortedSet<WorkflowId> Waiting)> _byParent = [];
 
-    /// <summary>The members have changed. Every open workflow that is planned here is looked at again, and registers anew.</summary>
+    /// <summary>
+    /// Clears the registrations when the members change. Every open workflow that this node plans is then replanned, and registers again.
+    /// </summary>
     public void OnPlacement() => _byParent.Clear();
 
-    /// <summary>A workflow has changed or was deleted. Its continuations are looked at if its state differs from what they saw.</summary>
+    /// <summary>
+    /// Replans the continuations of a workflow that has changed or was deleted, if its state differs from the one that they last saw.
+    /// </summary>
     public void OnChanged(WorkflowId parent)
     {
         if (_byParent.Count == 0 || !_byParent.TryGetValue(parent, out var entry)) return;
@@ -31,7 +35,7 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
     }
 
     /// <summary>
-    /// Releases or stops a continuation if its parent has ended. Otherwise it is looked at again when the parent changes.
+    /// Releases or stops a continuation if its parent has finished. Otherwise, registers it to be replanned when the parent changes.
     /// </summary>
     public void Follow(WorkflowCells cells)
     {
@@ -53,10 +57,11 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
 
     private void FollowHeld(WorkflowCells cells, WorkflowCells parent, WorkflowState outcome)
     {
+        // If another job has superseded the parent, the continuation waits for that job instead.
         if (outcome.IsTerminal() && outcome != WorkflowState.Succeeded && !cells.IsSuccessor && parent.SupersededBy is { } successor)
         {
             Note(cells, successor, ParentState.Open);
-            // A pause keeps cells that name each other in a circle from taking the node's whole time.
+            // The delay prevents a busy loop if workflows name each other as successors in a cycle.
             if (store.Find(successor)?.SupersededBy is null) agenda.Soon(cells.Id);
             else agenda.Later(cells.Id);
         }
@@ -75,7 +80,7 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
         else Stop(cells, parent, tombstone.Outcome == WorkflowState.Cancelled ? ParentState.Cancelled : ParentState.FailedForGood);
     }
 
-    // The parent was here at the submission, so its cells are usually on their way from another owner.
+    // The parent existed when the continuation was submitted, so its cells are usually in transit from another owner.
     private void FollowUnknown(WorkflowCells cells, WorkflowId parent)
     {
         Note(cells, parent, ParentState.Unknown);
@@ -121,7 +126,8 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
 
     private void Release(WorkflowCells cells) => writes.Write(new CellKey(cells.Id, CellKind.Released, default), CellPayloads.Empty);
 
-    // A parent that is gone can never release it. So it is released as it fails, and a retry by hand runs it.
+    // A parent that is gone can never release the continuation. So the continuation is released as it fails, which lets a manual retry run
+    // it.
     private void Stop(WorkflowCells cells, WorkflowId parent, ParentState state)
     {
         Note(cells, parent, state);

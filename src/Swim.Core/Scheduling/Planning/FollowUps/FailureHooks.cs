@@ -14,8 +14,8 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.FollowUps;
 
 /// <summary>
-/// Reports a final failure by a job for the workflow's failure handler. That job lies in the same bucket, and is written in one record
-/// with the note that it exists. Design: docs/internals/jobs.md.
+/// Reports a workflow's final failure by submitting a job for its failure handler. That job is in the same bucket, and is written in the
+/// same log record as the cell that marks the failure as reported. Design: docs/internals/jobs.md.
 /// </summary>
 internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda agenda)
 {
@@ -26,8 +26,8 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
     private const string LimitHeader = "swim-report-limit";
 
     /// <summary>
-    /// Stores the report if one is owed. It passes the limits for new work, since a failed workflow cannot be sealed before, and would
-    /// keep a full node full.
+    /// Submits the report if one is pending. The report bypasses the limits on new work: a failed workflow can't be archived until it is
+    /// reported, so a full node would otherwise stay full.
     /// </summary>
     public void Report(WorkflowCells cells, RunState run)
     {
@@ -36,7 +36,7 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
         writes.Write(new CellKey(cells.Id, CellKind.FailureReported, FailureReports.KeyOf(cells)), CellPayloads.Empty);
     }
 
-    // A plain key that is used again gives the failed workflow the same ID, so its time of submission is part of the report's place.
+    // Reusing a key with the default rule gives the failed workflow the same ID, so the report's ID also depends on the submission time.
     private static SubmitCommand SubmissionOf(WorkflowCells cells, RunState run, JobTerms terms)
     {
         var submission = cells.Submission!;
@@ -87,7 +87,7 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
         return new Limit(name + suffix, max, TimeSpan.Zero, OnLimit.Queue);
     }
 
-    // The values stand in the input, where no text of a user is taken for a reference.
+    // The document only refers to the values, which are passed as the input. User text in the input is never interpreted as a reference.
     private static JsonObject DocumentOf(string tool, JsonObject failure) => new()
     {
         ["$level"] = WorkerTool.Level,

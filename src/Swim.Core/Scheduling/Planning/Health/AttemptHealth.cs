@@ -2,21 +2,26 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Planning.Health;
 
-/// <summary>What the end of an attempt says of the service behind its tool.</summary>
+/// <summary>
+/// What an attempt's outcome indicates about the health of the service that its tool calls. Circuit breakers, adaptive limits and learned
+/// routing use it.
+/// </summary>
 public enum AttemptHealth : byte
 {
     /// <summary>
-    /// Nothing: it was lost, stopped or snoozed, or its error would repeat. Otherwise declined cards would stop all payments.
+    /// The outcome indicates nothing: the attempt was lost, stopped or snoozed, or its error is permanent. If permanent errors counted,
+    /// declined cards would stop all payments.
     /// </summary>
     Unknown = 0,
 
-    /// <summary>It has succeeded.</summary>
+    /// <summary>The attempt succeeded.</summary>
     Good = 1,
 
-    /// <summary>It has failed in a way that its tool calls retryable, such as a timeout.</summary>
+    /// <summary>The attempt failed with an error that its tool considers retryable, such as a timeout.</summary>
     Bad = 2,
 }
 
+/// <summary>Classifies the outcome of an attempt as an <c>AttemptHealth</c>.</summary>
 internal static class AttemptHealths
 {
     public static AttemptHealth Of(AttemptOutcome outcome) => outcome switch

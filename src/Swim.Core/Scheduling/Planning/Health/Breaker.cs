@@ -5,28 +5,32 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Health;
 
 /// <summary>
-/// The states of a circuit breaker. <paramref name="moved"/> is told of each transition. A retry that fails as a probe may only have a bad
-/// input, so it does not lengthen the pause of first attempts.
+/// A circuit breaker. It opens after consecutive failures, blocks attempts for a pause, and is then half-open: it allows one attempt at a
+/// time as a probe, and closes after enough successes. Each failed probe doubles the pause. A retry that fails as a probe may only have a
+/// bad input, so it doesn't lengthen the pause for first attempts. <paramref name="moved"/> is called on each transition.
 /// </summary>
 internal sealed class Breaker(BreakerRule rule, Action<BreakerState> moved)
 {
+    // Counts consecutive failures while the breaker is closed, and consecutive successes while it is half-open.
     private int _inARow;
     private TimeSpan _firstPause = rule.Reset;
     private TimeSpan _retryPause = rule.Reset;
 
-    // From these times on, a first attempt or a retry may be a probe. The former is never the later one.
+    // The earliest times at which a first attempt and a retry may be a probe. The first is never later than the second.
     private long _firstTicks;
     private long _retryTicks;
 
     public BreakerState State { get; private set; }
 
-    /// <summary>Grows with each transition. An attempt that was claimed before the last one does not count.</summary>
+    /// <summary>
+    /// A number that increases with each transition. The outcome of an attempt that was claimed in an earlier era is ignored.
+    /// </summary>
     public int Era { get; private set; }
 
-    /// <summary>When the pause ends for such an attempt, or the probe that is under way counts as lost.</summary>
+    /// <summary>Returns when the pause ends for this kind of attempt, or when the probe in progress is considered lost.</summary>
     public long ProbeTicks(bool isRetry) => isRetry ? _retryTicks : _firstTicks;
 
-    /// <summary>True where an attempt may be claimed now.</summary>
+    /// <summary>Returns true if an attempt may be claimed now. An open breaker whose pause has ended becomes half-open.</summary>
     public bool Lets(Now now, bool isRetry = false)
     {
         if (State == BreakerState.Closed) return true;
@@ -35,7 +39,7 @@ internal sealed class Breaker(BreakerRule rule, Action<BreakerState> moved)
         return true;
     }
 
-    /// <summary>An attempt is claimed. Gives what to tell <see cref="OnEnded"/>.</summary>
+    /// <summary>Records that an attempt was claimed. Returns the era to pass to <see cref="OnEnded"/>.</summary>
     public int OnClaimed(Now now)
     {
         if (State == BreakerState.HalfOpen) _firstTicks = _retryTicks = now.After(rule.Reset);

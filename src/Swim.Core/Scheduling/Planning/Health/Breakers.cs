@@ -5,29 +5,31 @@ using Swim.Core.Replication;
 namespace Swim.Core.Planning.Health;
 
 /// <summary>
-/// The circuit breakers of one planner, and the tasks that they hold back; in memory only. Design: docs/internals/execution.md.
+/// Holds one planner's circuit breakers and the tasks that they block. Each planner has its own breakers, in memory only, so checking a
+/// breaker needs no message. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class Breakers(ReplicaCall call, Deadlines retries)
 {
-    // Categories may come from the input. Tasks of further ones have no breaker until some are forgotten.
+    // A breaker's category can come from user input, so their number is limited. Tasks of further categories have no breaker until idle
+    // ones expire.
     private const int CountMax = 10_000;
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<BreakerName, Entry> _all = [];
     private readonly Dictionary<TaskRef, (Entry Entry, HeldTask Place)> _held = [];
 
-    /// <summary>The times at which tasks that are held back become probes.</summary>
+    /// <summary>The times at which blocked tasks may become probes.</summary>
     public IEnumerable<long> ProbeTicks => _all.Values.Where(static entry => entry.Waiting.Count > 0)
         .Select(static entry => entry.Breaker.ProbeTicks(entry.Waiting.First!.IsRetry));
 
-    /// <summary>The tasks that are held back.</summary>
+    /// <summary>The tasks that are blocked by a breaker.</summary>
     public IEnumerable<TaskRef> Held => _held.Keys;
 
-    /// <summary>True where the task may go on. If not, it is looked at again once it may.</summary>
+    /// <summary>Returns true if the task has no breaker, or its breaker allows the attempt.</summary>
     public bool Lets(TaskTerms terms, int attempt) =>
         Find(terms.Breaker) is not { } entry || entry.Breaker.Lets(call.Now, isRetry: attempt > 1 && entry.Probe != terms.Ref);
 
-    /// <summary>The task waits for its breaker, and holds nothing else.</summary>
+    /// <summary>Blocks a task until its breaker closes or chooses it as a probe. The caller has released the task's limits.</summary>
     public void Hold(TaskTerms terms, int attempt)
     {
         var entry = Find(terms.Breaker)!;
@@ -40,7 +42,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         if (_held.Count > 0 && _held.Remove(task, out var held)) held.Entry.Waiting.Remove(held.Place);
     }
 
-    /// <summary>An attempt is claimed. Gives who is to be told of its end; null without a breaker.</summary>
+    /// <summary>Records that an attempt was claimed. Returns the callback for its outcome, or null if the task has no breaker.</summary>
     public Action<AttemptHealth>? OnClaimed(TaskTerms terms, int attempt)
     {
         if (Find(terms.Breaker) is not { } first) return null;
@@ -48,14 +50,14 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         var era = first.Breaker.OnClaimed(call.Now);
         return health =>
         {
-            // An attempt that hangs may outlast its breaker, and must open the next.
+            // An attempt that hangs can outlast the expiry of its breaker. Its failure must then count against the new breaker.
             if (Find(first.Name) is not { } entry) return;
             entry.Breaker.OnEnded(call.Now, entry == first ? era : 0, health, isRetry: attempt > 1);
             Wake(entry);
         };
     }
 
-    /// <summary>Which breaker holds the task back, in words; null for none.</summary>
+    /// <summary>Describes the breaker that blocks a task, for users. Returns null if there is none.</summary>
     public string? WhyHeld(TaskRef task) => !_held.TryGetValue(task, out var held) ? null : held.Entry switch
     {
         { Breaker.State: BreakerState.Open } open =>
@@ -63,11 +65,11 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         var probing => $"the circuit breaker '{probing.Name.Rule.Category}', which is half-open: one attempt goes at a time.",
     };
 
-    /// <summary>Those of a namespace.</summary>
+    /// <summary>Returns the state of each breaker in a namespace.</summary>
     public IEnumerable<BreakerLook> In(string @namespace) => _all.Values.Where(entry => entry.Name.Namespace == @namespace)
         .Select(static entry => new BreakerLook(entry.Name.Rule.Category, entry.Breaker.State, entry.Waiting.Count));
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Wakes the tasks whose pause has ended, and removes idle breakers.</summary>
     public void Tend()
     {
         foreach (var (name, entry) in _all)
@@ -99,7 +101,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         return entry;
     }
 
-    // All where it is closed, else one as a probe.
+    // Wakes all blocked tasks if the breaker is closed, and otherwise at most one task as a probe.
     private void Wake(Entry entry)
     {
         entry.UsedTicks = call.Now.Ticks;
@@ -121,7 +123,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
 
         public ProbeQueue Waiting { get; } = new();
 
-        /// <summary>The task that was woken last and is not claimed yet. It need not wait for the longer pause of retries.</summary>
+        /// <summary>The task that was woken last and hasn't been claimed yet. It is exempt from the longer pause for retries.</summary>
         public TaskRef? Probe { get; set; }
 
         public long UsedTicks { get; set; }

@@ -3,11 +3,13 @@ using Swim.Core.Planning.Queue;
 namespace Swim.Core.Planning.Health;
 
 /// <summary>
-/// The tasks that a breaker holds back. Those with the fewest attempts come first, since they are the least likely to have a bad input.
+/// The tasks that one circuit breaker is blocking, and the choice of its next probe. A breaker can't tell an outage from a bad input, so it
+/// prefers the tasks with the fewest attempts, which are the least likely to have a bad input.
 /// </summary>
 internal sealed class ProbeQueue
 {
-    // A good task may have used up attempts in a real outage, and must not starve behind new bad ones.
+    // A good task may have used up attempts during a real outage. After this many probes it gets its chance, so that new bad tasks can't
+    // starve it.
     private const int PassedOverMax = 2;
 
     private readonly SortedSet<HeldTask> _tasks = new(
@@ -22,10 +24,13 @@ internal sealed class ProbeQueue
 
     public int Count => _tasks.Count;
 
-    /// <summary>The oldest of those with the fewest attempts; null if none waits.</summary>
+    /// <summary>The oldest of the tasks with the fewest attempts, or null if the queue is empty.</summary>
     public HeldTask? First => _tasks.Min;
 
-    /// <summary>Gives the oldest or the newest of those, or in its turn the oldest of all. Some task must wait.</summary>
+    /// <summary>
+    /// Returns the oldest or newest of the tasks with the fewest attempts, or occasionally the oldest task of all. The queue must not be
+    /// empty.
+    /// </summary>
     public HeldTask ChooseProbe()
     {
         if (_byArrival.Min!.Attempt > First!.Attempt && ++_passedOver > PassedOverMax)
@@ -51,11 +56,11 @@ internal sealed class ProbeQueue
         _byArrival.Remove(held);
     }
 
-    /// <summary>Bad inputs tend to arrive together, so after a bad probe the next one comes from the other end.</summary>
+    /// <summary>Switches between the oldest and the newest task after a failed probe, because bad inputs tend to arrive together.</summary>
     public void OnOpened() => _prefersNewest = !_prefersNewest;
 }
 
-/// <summary>A task that waits for a breaker, with the number of its next attempt.</summary>
+/// <summary>A task that is waiting for a circuit breaker, with the number of its next attempt.</summary>
 internal sealed record HeldTask(TaskRef Task, int Attempt, long Arrival)
 {
     public bool IsRetry => Attempt > 1;

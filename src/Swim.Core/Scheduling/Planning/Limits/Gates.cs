@@ -10,12 +10,42 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>
-/// Holds ready tasks back until their limits let them wait for a slot: first the workflow's <c>max_concurrency</c>, then a permit of each
-/// key and rate, then their trial if they need one. All of it can be made anew from the cells.
+/// The planner's side of concurrency and rate limits. It keeps a ready task out of the ready queue until the task has passed, in this
+/// order, its workflow's <c>max_concurrency</c>, a permit for each concurrency key and rate limit, and its trial if it is suspected of
+/// crashing its process. It is only in memory, and a new planner rebuilds it from the cells.
 /// </summary>
+/// <remarks>
+/// Each limit has one owner in the cluster, which grants its permits as leases. A permit goes through these steps:
+/// <list type="number">
+/// <item><c>TryPass</c> creates a <c>PermitRequest</c> for the attempt. The request first waits for its workflow's <c>max_concurrency</c>,
+/// which is counted locally because a workflow has only one planner.</item>
+/// <item><c>TakeChanged</c> admits the first few requests for each limit, and <c>PermitTable.Request</c> sends <c>PermitStep.Want</c> to
+/// the limit's owner.</item>
+/// <item>The owner queues the request (<c>LimitOwner.OnRequests</c>), and grants it when the limit has capacity
+/// (<c>LimitOwner.Flush</c>).</item>
+/// <item><c>OnGranted</c> repeats from step 2 for the task's next limit. After the last limit, the task is planned again, and
+/// <c>TryPass</c> lets it wait for a slot.</item>
+/// <item>When the attempt is claimed, <c>OnClaimed</c> sends <c>PermitStep.Hold</c>. A new planner does the same for each running attempt
+/// that it finds.</item>
+/// <item><c>PermitTable.Renew</c> repeats each request every second, which renews its lease. If a permit's validity ends before the claim,
+/// the task returns to step 2 (<c>ReleaseExpiredPermits</c>).</item>
+/// <item>When the attempt finishes, <c>Release</c> sends <c>PermitStep.Release</c>. The permit of a rate limit instead counts for one
+/// period after the start.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>An owner grants a waiting request only while there are fewer holders than the limit allows. A claimed attempt always counts, even
+/// above the limit.</item>
+/// <item>All tasks acquire their permits one at a time and in the same order, and before a slot, so they can't deadlock.</item>
+/// <item>An attempt starts only in the first half of its permit's lease, which leaves the owner time to learn of the start.</item>
+/// <item>A new owner grants nothing for one lease, and learns the current holders meanwhile (<c>LimitOwnerLease</c>).</item>
+/// <item>Nothing is stored, so during a partition each side enforces the limit separately.</item>
+/// </list>
+/// </remarks>
 internal sealed class Gates(ReplicaCall call, CellStore store)
 {
-    // The owner of a limit hears of so many waiting tasks of a kind. No more are asked for while so many wait only for a slot.
+    // To bound the traffic, a limit's owner only hears of RequestingMax waiting tasks of each kind. No more permits are requested while
+    // AwaitingSlotMax tasks of a slot class are waiting only for a slot.
     private const int AskingMax = 32;
     private const int FairnessClasses = 64;
     private const int AheadMax = 1_024;
@@ -25,7 +55,8 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private readonly Turnstile<Passage, (LimitKey, OnLimit, Kind, ulong)> _asking = new(call.Settings.Aging);
     private readonly Turnstile<Passage, Kind> _ahead = new(call.Settings.Aging);
 
-    // The memory of a passage is accounted for only if its task has limits of its own. So a throttled backlog gets only a few passages.
+    // A request's memory is accounted for only if its task has limits of its own. So only the first tasks of a throttled backlog get a
+    // request.
     private readonly Turnstile<Throttled, (string Namespace, TaskNeed Need)> _throttled = new(call.Settings.Aging);
 
     private readonly PermitBook _permits = new(call);
@@ -33,22 +64,25 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private readonly Queue<TaskRef> _moved = [];
     private int _askedInTurn;
 
-    /// <summary>While this is true, no further task asks for a permit: an older one with the same key may not have been found yet.</summary>
+    /// <summary>
+    /// While this is true, no further task requests a permit, because the scan after a takeover may still find an older task with the same
+    /// key.
+    /// </summary>
     public bool PostponesAsking { get; set; }
 
-    /// <summary>True if this turn has left tasks that could ask for a permit.</summary>
+    /// <summary>True if this turn has reached its limit of requests, so more tasks may be waiting to request a permit.</summary>
     public bool IsBehind => _askedInTurn == AheadMax;
 
-    /// <summary>The tasks that wait for limits, or hold them.</summary>
+    /// <summary>The tasks that are waiting for limits or holding them.</summary>
     public IEnumerable<TaskRef> Tasks => _passages.Keys.Concat(_trials.Tasks);
 
     /// <summary>The unstarted attempts that are subject to an operator's rate limit.</summary>
     public IEnumerable<Passage> UnderThrottle => _passages.Values.Where(static one => !one.HasStarted && one.Terms.Throttles.Length > 0);
 
-    /// <summary>How many tasks wait for limits, or hold them.</summary>
+    /// <summary>The number of tasks that are waiting for limits or holding them.</summary>
     public int Count => _passages.Count + _trials.Tasks.Count;
 
-    /// <summary>True when the attempt may have a slot. If not, <see cref="TakeMoved"/> gives its task once it may.</summary>
+    /// <summary>Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeMoved"/> returns its task once it may.</summary>
     public bool Lets(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {
         if (LimitsLet(cells, terms, generation, attempt)) return _trials.Lets(cells, terms, generation, attempt);
@@ -56,7 +90,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         return false;
     }
 
-    /// <summary>The attempt is claimed, by this planner or a former one: it counts from now on.</summary>
+    /// <summary>Counts a claimed attempt against its limits, whether this planner or an earlier one claimed it.</summary>
     public void Hold(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
     {
         _trials.Hold(cells, task);
@@ -68,7 +102,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         if (LimitOf(cells) is var (owner, max)) _places.Force(passage, owner, max);
         _asking.Leave(passage);
         _ahead.Leave(passage);
-        // A rate was charged by whoever started it.
+        // A rate limit was already charged by the planner that started the attempt.
         for (var at = passage.Permits.Count; at < passage.Terms.Limits.Count; at++)
         {
             if (!passage.Terms.Limits[at].IsRate) _permits.Want(passage, passage.Terms.Limits[at]);
@@ -77,11 +111,12 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         foreach (var permit in passage.Permits) _permits.Hold(permit);
     }
 
-    /// <summary>The attempt of the task has ended so. The owners of its limits hear of it with the release.</summary>
+    /// <summary>Records the outcome of a task's attempt. It is sent with the release, so that adaptive limits can learn from it.</summary>
     public void OnEnded(TaskRef task, AttemptHealth health) => _passages.GetValueOrDefault(task)?.End = health;
 
     /// <summary>
-    /// The attempt has ended, but its end waits for a value. It gives up its limits, since a retried task may need them to make that value.
+    /// Releases the limits of an attempt that has finished, but whose outcome can't be stored until another value is available. A retried
+    /// task may need the same limits to produce that value.
     /// </summary>
     public void Vacate(AttemptId attempt)
     {
@@ -92,7 +127,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         GiveUp(passage, from: 0, tells: true);
     }
 
-    /// <summary>The task neither runs nor is ready.</summary>
+    /// <summary>Releases everything that a task holds or waits for, because it is neither running nor ready.</summary>
     public void Release(TaskRef task)
     {
         Close(task, isHandedOver: false);
@@ -100,7 +135,10 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         _throttled.Leave(new(task));
     }
 
-    /// <summary>Its workflow has ended, or another node plans it now.</summary>
+    /// <summary>
+    /// Removes a task whose workflow has finished or has another planner. The permits of a running attempt are left for that planner to
+    /// renew.
+    /// </summary>
     public void Drop(TaskRef task)
     {
         if (_passages.ContainsKey(task)) Close(task, IsHandedOver(task));
@@ -108,10 +146,10 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         _throttled.Leave(new(task));
     }
 
-    /// <summary>Why a limit cancels the task; null where none does.</summary>
+    /// <summary>Returns the reason if a limit requires the task to be cancelled, or null.</summary>
     public TaskFailure? CancellationOf(TaskRef task) => _passages.GetValueOrDefault(task)?.Cancellation;
 
-    /// <summary>What the task waits for, in words; null where no limit holds it back.</summary>
+    /// <summary>Describes what the task is waiting for, for users. Returns null if no limit blocks it.</summary>
     public string? WhyHeld(TaskRef task)
     {
         if (_trials.WhyHeld(task) is { } trial) return trial;
@@ -132,7 +170,10 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         }
     }
 
-    /// <summary>The next task that may wait for a slot now, or may no longer, or is cancelled; null where there is none.</summary>
+    /// <summary>
+    /// Advances the waiting requests, and returns the next task to plan again, or null. That task has passed its limits, lost a permit or
+    /// been cancelled.
+    /// </summary>
     public TaskRef? TakeMoved()
     {
         while (_places.TakeAdmitted() is { } placed) GoOn(placed);
@@ -147,7 +188,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         return _moved.TryDequeue(out var task) ? task : _trials.TakeMoved() ?? _throttled.TakeAdmitted()?.Task;
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Ages the waiting tasks, and renews the permits.</summary>
     public void Tend()
     {
         _places.Age(call.Now.WallMs);
@@ -156,7 +197,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         foreach (var permit in _permits.Renew().Where(permit => GiveUpLapsed(permit.Passage))) _moved.Enqueue(permit.Passage.Terms.Ref);
     }
 
-    /// <summary>Sends what this call has to say.</summary>
+    /// <summary>Sends this turn's permit requests and releases.</summary>
     public void Tell()
     {
         _askedInTurn = 0;
@@ -167,7 +208,8 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private static bool IsLimited(WorkflowCells cells, TaskDefinition task) =>
         task.Scheduling.Limits.Count > 0 || LimitOf(cells) is not null;
 
-    // The nearest max_concurrency counts. That of a loop is kept by its elements.
+    // The nearest max_concurrency up the tree applies. A loop enforces its own max_concurrency by admitting elements, so it isn't counted
+    // here.
     private static (WorkflowId Owner, int Max)? LimitOf(WorkflowCells? cells) => cells?.Definition switch
     {
         null or { Template.MaxConcurrency: > 0 } => null,
@@ -234,7 +276,8 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         passage.Permits.RemoveRange(from, passage.Permits.Count - from);
     }
 
-    // A permit that was not renewed may be another's by now. Those after it go too, to keep the order.
+    // A permit that wasn't renewed may belong to another task by now. The permits after it are released too, to keep the order of
+    // acquisition.
     private bool GiveUpLapsed(Passage passage)
     {
         var lapsed = passage.Permits.FindIndex(permit => permit.IsGranted && permit.ValidTicks <= call.Now.Ticks);
@@ -270,13 +313,14 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     {
         permit.IsGranted = true;
         _asking.Leave(passage);
-        // One that waits for a further limit must keep nobody out: they may be in line for that limit before it.
+        // A task that waits for another limit must not count as waiting for a slot. It would block tasks that may be ahead of it in that
+        // limit's queue.
         if (passage.Awaited is null) _ahead.Force(passage, KindOf(passage), AheadMax);
         else _ahead.Leave(passage);
         GoOn(passage);
     }
 
-    // Tasks of one kind compete for the same slots, as equals.
+    // Tasks of one class compete for the same slots with the same priority.
     private readonly record struct Kind(TaskNeed Need, Priority Priority, ulong? BoundTo);
 
     private sealed record Throttled(TaskRef Task);

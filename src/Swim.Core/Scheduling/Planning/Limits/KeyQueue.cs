@@ -3,8 +3,8 @@ using Swim.Core.Planning.Queue;
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>
-/// A <see cref="FairQueue{TItem, TLine}"/> whose lines do not compete with each other. Under most keys only one task waits, so a line is
-/// built only for a second one.
+/// A <see cref="FairQueue{TItem, TLine}"/> whose lines (queues for one key) don't compete with each other. Limits use it, with one line for
+/// each concurrency key. Most keys have only one waiting task, so a full line is built only when a second task arrives, which saves memory.
 /// </summary>
 internal sealed class KeyQueue<TItem, TLine>(TimeSpan aging, Func<TLine, string> nameOf)
     where TItem : class
@@ -43,7 +43,7 @@ internal sealed class KeyQueue<TItem, TLine>(TimeSpan aging, Func<TLine, string>
         else _shared.Leave(item);
     }
 
-    /// <summary>Takes it out, and counts a turn of its fairness key.</summary>
+    /// <summary>Removes an item that has been served, and charges its fairness key.</summary>
     public void Serve(TItem item)
     {
         if (_shared.Find(item) is { } entry) _shared.Serve(entry);

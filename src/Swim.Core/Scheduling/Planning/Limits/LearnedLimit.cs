@@ -2,7 +2,10 @@ using Swim.Core.Planning.Health;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>A limit that grows with good ends and is cut by bad ones, as the window of TCP is. In memory only.</summary>
+/// <summary>
+/// A concurrency limit that adapts by additive increase and multiplicative decrease (AIMD), like TCP's congestion window. It grows with
+/// successes and shrinks after transient failures. <c>LimitOwner</c> keeps one in memory for each adaptive concurrency key.
+/// </summary>
 internal sealed class LearnedLimit
 {
     private const double Start = 4, Cut = 0.7;
@@ -10,14 +13,20 @@ internal sealed class LearnedLimit
     private double _limit = Start;
     private bool _hasFailed;
 
-    /// <summary>Grows with each cut. One burst of failures must not cut it fifty times.</summary>
+    /// <summary>
+    /// A number that increases with each decrease of the limit. Failures from an earlier era are ignored, so one burst of failures shrinks
+    /// the limit only once.
+    /// </summary>
     public int Era { get; private set; }
 
     public long UsedTicks { get; set; }
 
     public int Within(int max) => Math.Min(max, Math.Max(1, (int)_limit));
 
-    /// <summary>A permit that was granted in that era is released, while so many were held with it.</summary>
+    /// <summary>
+    /// Adjusts the limit when a permit is released. <c>era</c> is the era in which the permit was granted, and <c>holderCount</c> includes
+    /// that permit.
+    /// </summary>
     public void Learn(AttemptHealth health, int era, int held, int max)
     {
         if (health == AttemptHealth.Bad && era == Era)
@@ -26,7 +35,7 @@ internal sealed class LearnedLimit
             Era++;
         }
 
-        // What is not used says nothing of what the service can take.
+        // The limit grows only while at least half of it is used, because unused capacity says nothing about what the service can handle.
         if (health == AttemptHealth.Good && 2 * held >= Within(max)) _limit = Math.Min(max, _limit + (_hasFailed ? 1 / _limit : 1));
     }
 }

@@ -8,8 +8,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>
-/// Grants the permits of the limits that this node owns, as leases. A rate is a limit whose permits are held for its period after the
-/// start. Design: docs/internals/execution.md.
+/// The owner's side of concurrency and rate limits: it grants the permits of the limits that hash to this node. A permit is a lease, which
+/// expires unless its planner renews it, and nothing is stored. A rate limit works like a concurrency limit whose permits stay in use for
+/// one period after each start. <c>LimitGate</c> describes the protocol. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class LimitOwner(ReplicaCall call)
 {
@@ -21,11 +22,13 @@ internal sealed class LimitOwner(ReplicaCall call)
     private readonly Dictionary<LimitKey, LearnedLimit> _learned = [];
     private readonly Tenure _tenure = new(call);
     private readonly HashSet<OwnedLimit> _changed = [];
+
+    // The limits that have waiting requests, but for which this node is too new an owner to grant permits. They are checked on each tick.
     private readonly HashSet<OwnedLimit> _quiet = [];
     private readonly HashSet<PermitLease> _toAnswer = [];
     private long _forgetTicks;
 
-    /// <summary>When the first rate that a task waits for has room again.</summary>
+    /// <summary>The earliest time at which a rate limit with waiting tasks has capacity again.</summary>
     public long NextRateTicks => _limits.Values.Where(static limit => limit.Leases.Count > limit.Holders.Count)
         .SelectMany(static limit => limit.Holders).Where(static lease => lease.IsSpent).Select(static lease => lease.UntilTicks)
         .DefaultIfEmpty(long.MaxValue).Min();
@@ -39,7 +42,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         }
     }
 
-    /// <summary>Those of a namespace that tasks hold or wait for.</summary>
+    /// <summary>Returns the state of each limit in a namespace that tasks hold or wait for.</summary>
     public IEnumerable<LimitLook> In(string @namespace) =>
         from limit in _limits.Values
         where limit.Key.Namespace == @namespace && limit.Leases.Count > 0
@@ -47,7 +50,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         let allowed = _learned.GetValueOrDefault(limit.Key)?.Within(most) ?? most
         select new LimitLook(limit.Key.Name, limit.Key.Period, allowed, limit.Holders.Count, limit.Leases.Count - limit.Holders.Count);
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Ages the waiting requests, and removes the adaptive limits that have been idle.</summary>
     public void Tend()
     {
         _waiting.Age(call.Now.WallMs);
@@ -61,7 +64,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         }
     }
 
-    /// <summary>Grants what can be granted, and answers.</summary>
+    /// <summary>Expires leases, grants the permits for which there is capacity, and sends the replies.</summary>
     public void Tell()
     {
         FollowOwners();
@@ -77,7 +80,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         _toAnswer.Clear();
     }
 
-    // A limit that went to another node is kept until its leases end: it may come back.
+    // A limit that has moved to another owner is kept until its leases expire, because it may move back.
     private void FollowOwners()
     {
         if (!_tenure.Follow()) return;
@@ -85,7 +88,8 @@ internal sealed class LimitOwner(ReplicaCall call)
         _changed.UnionWith(_limits.Values);
     }
 
-    // Null where the ask renews nothing: it is a release, is outdated, or another planner has the permit.
+    // Returns the lease that a request creates or renews. Returns null if the request is a release, is outdated, or another planner has the
+    // permit.
     private PermitLease? LeaseOf(NodeId planner, PermitAsk ask)
     {
         if (ask.Step == PermitStep.Release && !_limits.ContainsKey(ask.Id.Key)) return null;
@@ -103,7 +107,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         return ask.Step == PermitStep.Release ? null : Add(new PermitLease(limit, planner, ask));
     }
 
-    // A start that another planner was granted is charged once: only one of the two claims stands.
+    // If another planner was already granted a start of the same attempt, it is charged only once, because only one of the two claims wins.
     private static bool Replaces(NodeId planner, PermitAsk ask, PermitLease known) => known.Planner == planner
         ? ask.Id.Ticket >= known.Ask.Id.Ticket
         : ask.Step == PermitStep.Hold || (ask.Step == PermitStep.Want && (!known.IsGranted || known.IsSpent));
@@ -117,7 +121,7 @@ internal sealed class LimitOwner(ReplicaCall call)
 
     private PermitLease Add(PermitLease lease)
     {
-        // The permit of a cancelled holder goes to the task that it was cancelled for.
+        // A request that cancels a running task goes first, so that it gets the permit that the cancelled task releases.
         _waiting.Enter(lease, lease.Limit, lease.Ask.OnLimit == OnLimit.CancelRunning ? new(Priority.Critical, 0) : lease.Ask.Precedence);
         if (lease.Ask.OnLimit != OnLimit.Queue) lease.Limit.Impatient.Add(lease);
         _expiries.Enqueue(lease.Handle, call.Now.After(call.Settings.Lease));
@@ -129,6 +133,8 @@ internal sealed class LimitOwner(ReplicaCall call)
         if (askedTicks < lease.AskedTicks) return;
         (lease.AskedTicks, lease.UntilTicks, lease.IsSpent) = (askedTicks, call.Now.After(call.Settings.Lease), false);
         _toAnswer.Add(lease);
+
+        // The attempt is already running, so it counts even if that exceeds the limit.
         if (ask.Step == PermitStep.Hold) Grant(lease);
         if (ask.Left > TimeSpan.Zero) Spend(lease, ask.Left);
     }
@@ -144,12 +150,13 @@ internal sealed class LimitOwner(ReplicaCall call)
         if (lease is not { IsOpen: true }) return;
         if (lease is { IsSpent: false, IsGranted: true }) lease.UntilTicks = Math.Max(lease.UntilTicks, RespiteOf(lease.Planner));
         if (lease.UntilTicks > call.Now.Ticks) _expiries.Enqueue(lease.Handle, lease.UntilTicks);
-        // Its attempt may have started unheard.
+        // The attempt may have started without this node hearing of it, so it is charged against the rate limit.
         else if (lease is { IsSpent: false, IsGranted: true, Limit.Key.Period.Ticks: > 0 }) Spend(lease, lease.Limit.Key.Period);
         else Remove(lease);
     }
 
-    // Nobody takes over from a planner that is only suspected, and its attempts run on.
+    // A lease is extended while its planner is only suspected, because no other planner takes over yet and its attempts keep running. It is
+    // also extended while this node may have missed renewals.
     private long RespiteOf(NodeId planner) =>
         call.Placement.Find(planner)?.State == MemberState.Suspect ? call.Now.After(call.Settings.Lease) : _tenure.DeafUntilTicks;
 
@@ -191,7 +198,7 @@ internal sealed class LimitOwner(ReplicaCall call)
         _toAnswer.Add(lease);
     }
 
-    // A holder keeps its permit until its attempt has ended.
+    // Rejects a waiting request, or revokes a granted permit. A holder keeps its permit until its attempt has stopped.
     private void Cancel(PermitLease lease, string? revokedFor)
     {
         lease.RevokedFor = revokedFor;

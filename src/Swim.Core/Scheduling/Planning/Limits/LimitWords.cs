@@ -3,7 +3,9 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>What is said of limits.</summary>
+/// <summary>
+/// Builds the text that users see about concurrency and rate limits: which tasks hold a limit, and why a limit cancelled a task.
+/// </summary>
 internal static class LimitWords
 {
     private const int NamedMax = 4;

@@ -5,23 +5,31 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>What the owner of a limit knows of it; in memory only.</summary>
+/// <summary>
+/// The in-memory state of one concurrency or rate limit on the node that owns it: the attempts that hold its permits, and those that wait.
+/// <c>LimitOwner</c> makes the decisions.
+/// </summary>
 internal sealed class OwnedLimit(LimitKey key)
 {
     public LimitKey Key => key;
 
-    /// <summary>As <see cref="Tenure.GrantsFrom"/>.</summary>
+    /// <summary>
+    /// The time from which this node may grant permits, or null if another node owns the limit. See <see cref="Tenure.GrantsFrom"/>.
+    /// </summary>
     public long? GrantsFrom { get; set; }
 
-    /// <summary>All that hold a permit or wait for one.</summary>
+    /// <summary>The leases of all attempts that hold a permit or wait for one.</summary>
     public Dictionary<AttemptId, PermitLease> Leases { get; } = [];
 
     public HashSet<PermitLease> Holders { get; } = [];
 
-    /// <summary>Those that wait, and would rather cancel a task than go on waiting.</summary>
+    /// <summary>The waiting requests that don't queue: they cancel either their own task or a running one if the limit is full.</summary>
     public HashSet<PermitLease> Impatient { get; } = [];
 
-    /// <summary>Who must go so that the newest have room, a waiting one with <see cref="OnLimit.CancelRunning"/> among them.</summary>
+    /// <summary>
+    /// Returns the leases to cancel so that only the newest tasks remain within the limit. At least one request with
+    /// <see cref="OnLimit.CancelRunning"/> must be waiting.
+    /// </summary>
     public List<PermitLease> Displaced(out PermitLease newest)
     {
         var contenders = Holders.Where(static lease => lease.RevokedFor is null).Concat(Impatient)
@@ -33,7 +41,9 @@ internal sealed class OwnedLimit(LimitKey key)
     public string HeldBy() => LimitWords.HeldBy(Holders.Select(static lease => LimitWords.NameOf(lease.Ask)), Holders.Count);
 }
 
-/// <summary>A permit, or the wish for one. It ends unless its planner repeats it.</summary>
+/// <summary>
+/// The owner's record of a permit, or of a request that is waiting for one. It expires unless its planner repeats the request.
+/// </summary>
 internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk ask)
 {
     public OwnedLimit Limit => limit;
@@ -42,21 +52,24 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
 
     public PermitAsk Ask => ask;
 
-    /// <summary>Stands for it in the queue of expiries. The release empties it, which frees the memory of its key.</summary>
+    /// <summary>
+    /// The reference to this lease in the expiry queue. It is cleared on release, so that the queue doesn't keep the lease and its key in
+    /// memory.
+    /// </summary>
     public StrongBox<PermitLease?> Handle => field ??= new(this);
 
-    /// <summary>When it was last asked for, by its planner's clock.</summary>
+    /// <summary>When the latest request was sent, by the planner's monotonic clock.</summary>
     public long AskedTicks { get; set; } = long.MinValue;
 
     public long UntilTicks { get; set; }
 
-    /// <summary>True for a start that counts against a rate until its time is over.</summary>
+    /// <summary>True if the attempt has started, and counts against a rate limit until <c>UntilTicks</c>.</summary>
     public bool IsSpent { get; set; }
 
-    /// <summary>Of an adaptive permit: the <see cref="LearnedLimit.Era"/> in which it was granted.</summary>
+    /// <summary>The <see cref="LearnedLimit.Era"/> in which the permit was granted, if the limit is adaptive.</summary>
     public int Era { get; set; }
 
-    /// <summary>Who takes its place, in words.</summary>
+    /// <summary>A sentence that names the newer task for which this permit was revoked, or null if it wasn't revoked.</summary>
     public string? RevokedFor { get; set; }
 
     public bool IsGranted => limit.Holders.Contains(this);

@@ -7,41 +7,47 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>One attempt on its way through the limits of its task, until it has ended.</summary>
+/// <summary>
+/// Tracks one attempt's way through the limits of its task, from its first request for a permit until the attempt finishes.
+/// <c>LimitGate</c> and <c>TrialGate</c> keep one for each attempt that has limits.
+/// </summary>
 internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
 {
     public TaskTerms Terms => terms;
 
-    /// <summary>The namespace of its keys.</summary>
+    /// <summary>The namespace of the limits' keys.</summary>
     public string Namespace { get; init; } = cells.Submission!.Namespace;
 
-    /// <summary>Its place among those that wait for a permit.</summary>
+    /// <summary>The attempt's position among the requests that wait for a permit.</summary>
     public Precedence Precedence { get; init; } = terms.Precedence;
 
     public AttemptId Attempt => new(cells.Id, terms.Task.Index, generation, attempt, 0);
 
-    /// <summary>For its first so many limits. All but the last are granted.</summary>
+    /// <summary>
+    /// The permits requested so far, in the order of the task's limits. Until the attempt starts, all but the last are granted.
+    /// </summary>
     public List<Permit> Permits { get; } = [];
 
-    /// <summary>True once its workflow's <c>max_concurrency</c> lets it go on.</summary>
+    /// <summary>True once the workflow's <c>max_concurrency</c> has admitted the attempt.</summary>
     public bool HasPlace { get; set; }
 
     public bool HasStarted { get; set; }
 
-    /// <summary>How its attempt has ended, for the limits that adapt.</summary>
+    /// <summary>The attempt's outcome, which adaptive limits learn from.</summary>
     public AttemptHealth End { get; set; }
 
-    /// <summary>Why a limit cancels its task; null where none does.</summary>
+    /// <summary>The reason if a limit requires the task to be cancelled, or null.</summary>
     public TaskFailure? Cancellation { get; set; }
 
-    /// <summary>The first limit for which it has no permit; null where it has all.</summary>
+    /// <summary>The first limit whose permit hasn't been granted, or null if all are granted.</summary>
     public Limit? Awaited => terms.Limits.ElementAtOrDefault(Permits is [.., { IsGranted: false }] ? Permits.Count - 1 : Permits.Count);
 
     public LimitKey KeyOf(Limit limit) => new(Namespace, limit.Key, limit.Period);
 
     public PermitAsk AskFor(Limit limit, ulong ticket)
     {
-        // A task that was let in is not new any more. Its own last attempt may still count.
+        // A retry isn't cancelled as a new task, because the task was already admitted, and its own previous attempt may still count
+        // against the limit.
         var onLimit = attempt > 1 && limit.OnLimit == OnLimit.CancelNew ? OnLimit.Queue : limit.OnLimit;
         var id = new PermitId(KeyOf(limit), Attempt, ticket);
         return new PermitAsk(id, PermitStep.Want, limit.Max, onLimit, Precedence, cells.Created.Value, terms.Task.Id)
@@ -51,7 +57,7 @@ internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generati
     }
 }
 
-/// <summary>What a planner knows of a permit that it has asked for.</summary>
+/// <summary>The planner's record of a permit that it has requested from a limit's owner.</summary>
 internal sealed class Permit(Passage passage, Limit limit, PermitAsk ask)
 {
     public Passage Passage => passage;
@@ -62,6 +68,6 @@ internal sealed class Permit(Passage passage, Limit limit, PermitAsk ask)
 
     public bool IsGranted { get; set; }
 
-    /// <summary>Until when its attempt may start on it.</summary>
+    /// <summary>The time until which the attempt may start with this permit. It is 0 until the permit is granted.</summary>
     public long ValidTicks { get; set; }
 }

@@ -4,19 +4,22 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>The permits that a planner has asked for: tells their owners, and again every second.</summary>
+/// <summary>
+/// Holds the permits that a planner has requested, and sends its messages to the limits' owners. Each request is repeated every second.
+/// That renews its lease, repairs lost messages, and tells a new owner about it. <c>LimitGate</c> describes the protocol.
+/// </summary>
 internal sealed class PermitBook(ReplicaCall call)
 {
     private const int TicketBits = 40;
 
-    // Of more permits than this, those that are only wanted are repeated every third time.
+    // With more permits than this, those of unstarted attempts are repeated only every third period.
     private const int FewMax = 1_000;
     private const int Seldom = 3;
     private static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<ulong, Permit> _open = [];
 
-    // Starts that still count against a rate. They are repeated only to an owner that has not confirmed them.
+    // The starts that still count against a rate limit. They are repeated only to an owner that hasn't confirmed them.
     private readonly Dictionary<ulong, Start> _starts = [];
     private readonly Dictionary<LimitKey, (string Why, long Ticks)> _reasons = [];
     private readonly List<PermitAsk> _unsent = [];
@@ -27,13 +30,14 @@ internal sealed class PermitBook(ReplicaCall call)
 
     public void Want(Passage passage, Limit limit)
     {
+        // The epoch in the upper bits makes tickets increase across restarts, so an owner can recognize an outdated request.
         var ticket = (call.Placement.Epoch << TicketBits) + ++_tickets;
         passage.Permits.Add(_open[ticket] = new Permit(passage, limit, passage.AskFor(limit, ticket)));
         _renewals.Enqueue(ticket, call.Now.After(RenewPeriod));
         if (!passage.HasStarted) _unsent.Add(_open[ticket].Ask);
     }
 
-    /// <summary>Its attempt has started.</summary>
+    /// <summary>Tells the owner that the permit's attempt has started.</summary>
     public void Hold(Permit permit)
     {
         _unsent.Add(permit.Ask = permit.Ask with { Step = PermitStep.Hold, Left = permit.Limit.Period });
@@ -42,7 +46,9 @@ internal sealed class PermitBook(ReplicaCall call)
         _starts[permit.Ask.Id.Ticket] = new Start(permit.Ask, call.Now.Ticks);
     }
 
-    /// <summary>Gives up a permit. Unless it <paramref name="tells"/> the owner, the lease is left to the next planner.</summary>
+    /// <summary>
+    /// Stops renewing a permit. If <paramref name="tells"/> is false, the owner keeps the lease, so that the next planner can renew it.
+    /// </summary>
     public void Release(Permit permit, bool tells)
     {
         if (!_open.Remove(permit.Ask.Id.Ticket) || !tells) return;
@@ -50,24 +56,24 @@ internal sealed class PermitBook(ReplicaCall call)
         _unsent.Add(_released[^1]);
     }
 
-    /// <summary>The open permit that an answer is about, or null.</summary>
+    /// <summary>Records an owner's reply. Returns the permit that it refers to, or null if that permit has been released.</summary>
     public Permit? OnAnswer(NodeId owner, PermitAnswer answer)
     {
         if (_starts.TryGetValue(answer.Id.Ticket, out var start) && answer.AskedTicks >= start.Ticks) start.KnownTo = LifeOf(owner);
         if (!_open.TryGetValue(answer.Id.Ticket, out var permit) || permit.Ask.Id != answer.Id) return null;
         if (answer.Verdict == PermitVerdict.Waiting) _reasons[answer.Id.Key] = (answer.Why, call.Now.Ticks);
-        // Half a lease is left for the owner to hear of the start.
+        // The attempt must start within half a lease, which leaves the other half for the owner to learn of the start.
         if (answer.Verdict == PermitVerdict.Granted)
             permit.ValidTicks = Math.Max(permit.ValidTicks, answer.AskedTicks + (call.Settings.Lease.Ticks / 2));
         return permit;
     }
 
-    /// <summary>Who stands in the way, as the owner said last.</summary>
+    /// <summary>Returns the owner's latest description of what blocks a limit.</summary>
     public string WhyOf(LimitKey key) => _reasons.TryGetValue(key, out var said)
         ? said.Why
         : $"Its owner {call.Placement.NameOf(key.OwnerIn(call.Placement))} has not answered yet.";
 
-    /// <summary>Repeats what is due. Gives the permits that were renewed.</summary>
+    /// <summary>Queues the repeats that are due, and returns the permits whose requests were repeated.</summary>
     public List<Permit> Renew()
     {
         if (call.Now.Ticks >= _renewDue) RepeatClosed();
@@ -81,7 +87,7 @@ internal sealed class PermitBook(ReplicaCall call)
         return renewed;
     }
 
-    /// <summary>Sends what this call has to say.</summary>
+    /// <summary>Sends the queued messages, batched by owner.</summary>
     public void Tell()
     {
         if (_unsent.Count == 0) return;
@@ -100,7 +106,7 @@ internal sealed class PermitBook(ReplicaCall call)
         _renewals.Enqueue(permit.Ask.Id.Ticket, call.Now.After(isWanted && _open.Count > FewMax ? Seldom * RenewPeriod : RenewPeriod));
     }
 
-    // A release is said twice. If both are lost, the lease ends by itself.
+    // A release is sent twice. If both messages are lost, the lease expires by itself.
     private void RepeatClosed()
     {
         _renewDue = call.Now.After(RenewPeriod);

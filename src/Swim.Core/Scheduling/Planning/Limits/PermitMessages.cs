@@ -7,87 +7,97 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>Names a limit in the whole cluster. The period is zero for a concurrency key.</summary>
+/// <summary>Identifies a concurrency or rate limit in the whole cluster. The period is zero for a concurrency key.</summary>
 public sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
 {
-    /// <summary>The node that grants its permits: the planner of the bucket that its name falls into.</summary>
+    /// <summary>Returns the node that grants the limit's permits, which is the planner of the bucket that its name hashes to.</summary>
     public NodeId OwnerIn(Placement placement) =>
         placement.PlannerOf(Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace))), Scheduling.Level);
 }
 
-/// <summary>Names a request for a permit.</summary>
-/// <param name="Key">Of which limit.</param>
-/// <param name="Attempt">For whom. It has no token yet.</param>
-/// <param name="Ticket">Grows from one request of a planner to the next, also over its restarts.</param>
+/// <summary>Identifies a request for a permit.</summary>
+/// <param name="Key">The limit.</param>
+/// <param name="Attempt">The attempt that needs the permit. Its token is 0, because it may not have been claimed yet.</param>
+/// <param name="Ticket">A number that increases with each request of a planner, also across its restarts.</param>
 public readonly record struct PermitId(LimitKey Key, AttemptId Attempt, ulong Ticket);
 
-/// <summary>What a planner says of a permit.</summary>
+/// <summary>The state of a permit, as its planner reports it to the limit's owner.</summary>
 public enum PermitStep : byte
 {
-    /// <summary>The attempt has not started. Renews a permit that was granted.</summary>
+    /// <summary>The attempt hasn't started. This requests a permit, or renews one that was granted.</summary>
     Want = 0,
 
-    /// <summary>The attempt has started, so it counts, whoever granted it.</summary>
+    /// <summary>The attempt has started, so it counts against the limit, whichever owner granted the permit.</summary>
     Hold = 1,
 
-    /// <summary>It is not needed any more.</summary>
+    /// <summary>The permit is no longer needed.</summary>
     Release = 2,
 }
 
-/// <summary>What the owner of a limit says of a permit.</summary>
+/// <summary>The decision of a limit's owner on a request for a permit.</summary>
 public enum PermitVerdict : byte
 {
-    /// <summary>It waits.</summary>
+    /// <summary>The request is queued.</summary>
     Waiting = 0,
 
-    /// <summary>It is granted.</summary>
+    /// <summary>The permit is granted.</summary>
     Granted = 1,
 
-    /// <summary>Cancel the task: the limit is reached.</summary>
+    /// <summary>The limit is reached, and the planner must cancel the task.</summary>
     Refused = 2,
 
-    /// <summary>Cancel the task: a newer one takes its place.</summary>
+    /// <summary>A newer task replaces this one, and the planner must cancel the task.</summary>
     Revoked = 3,
 }
 
-/// <summary>All that the owner of a limit needs to know of a permit. Repeated every second, so a new owner learns it too.</summary>
-/// <param name="Id">Which.</param>
-/// <param name="Step">Where it stands.</param>
-/// <param name="Max">As <see cref="Limit.Max"/>.</param>
-/// <param name="OnLimit">As <see cref="Limit.OnLimit"/>.</param>
-/// <param name="Precedence">Its place among those that wait.</param>
-/// <param name="Submitted">The timestamp of its workflow.</param>
-/// <param name="Task">The name of its task.</param>
-/// <param name="Left">How long a start still counts against a rate.</param>
+/// <summary>
+/// A planner's request for a permit, with everything that the limit's owner needs to know. It is repeated every second, so a new owner
+/// learns it too.
+/// </summary>
+/// <param name="Id">Identifies the request.</param>
+/// <param name="Step">Whether the permit is wanted, held or released.</param>
+/// <param name="Max">The number of permits that the limit allows, as in <see cref="Limit.Max"/>.</param>
+/// <param name="OnLimit">What happens when the limit is reached, as in <see cref="Limit.OnLimit"/>.</param>
+/// <param name="Precedence">The request's position in the owner's queue.</param>
+/// <param name="Submitted">The timestamp at which the workflow was submitted.</param>
+/// <param name="Task">The task's name, for messages.</param>
+/// <param name="Left">How much longer a started attempt counts against a rate limit.</param>
 public sealed record PermitAsk(
     PermitId Id, PermitStep Step, int Max = 1, OnLimit OnLimit = default, Precedence Precedence = default, ulong Submitted = 0,
     string Task = "", TimeSpan Left = default)
 {
-    /// <summary>As <see cref="Limit.IsAdaptive"/>. An owner before level 3 is not told, and uses <see cref="Max"/>.</summary>
+    /// <summary>
+    /// True for an adaptive limit, as in <see cref="Limit.IsAdaptive"/>. An owner below level 3 doesn't receive this, and uses
+    /// <see cref="Max"/>.
+    /// </summary>
     public bool IsAdaptive { get; init; }
 
-    /// <summary>With the release of an adaptive permit: how its attempt has ended.</summary>
+    /// <summary>The attempt's outcome. It is set only in the release of an adaptive permit.</summary>
     public AttemptHealth End { get; init; }
 }
 
-/// <summary>The owner's word on a permit.</summary>
-/// <param name="Id">Which.</param>
-/// <param name="Verdict">Where it stands.</param>
-/// <param name="AskedTicks">Of the latest ask that the owner has: the lease counts from there.</param>
-/// <param name="Why">A sentence on who stands in its way.</param>
+/// <summary>The reply of a limit's owner to a request for a permit.</summary>
+/// <param name="Id">Identifies the request.</param>
+/// <param name="Verdict">The owner's decision.</param>
+/// <param name="AskedTicks">
+/// The send time of the latest request that the owner has received. The planner counts the lease from this time.
+/// </param>
+/// <param name="Why">A sentence for users that says which tasks are blocking the request.</param>
 public sealed record PermitAnswer(PermitId Id, PermitVerdict Verdict, long AskedTicks, string Why);
 
-/// <summary>From a planner to the owner of limits, at that time of the planner's monotonic clock.</summary>
+/// <summary>
+/// A batch of permit requests from a planner to the owner of their limits. <c>SentTicks</c> is the time on the planner's monotonic clock.
+/// </summary>
 public sealed record PermitAsks(long SentTicks, IReadOnlyList<PermitAsk> Asks) : PeerMessage
 {
-    /// <summary>Most asks, or answers, in one message.</summary>
+    /// <summary>The maximum number of requests or replies in one message.</summary>
     public const int CountMax = 512;
 
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
-/// <summary>From the owner of limits to a planner.</summary>
+/// <summary>A batch of replies from the owner of limits to a planner.</summary>
 public sealed record PermitAnswers(IReadOnlyList<PermitAnswer> Answers) : PeerMessage
 {
     /// <inheritdoc/>

@@ -3,20 +3,27 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>From when on this node may grant the permits of a limit: one lease after another node can have granted any.</summary>
+/// <summary>
+/// Determines when this node may start to grant the permits of a limit that it owns. A previous owner's permits stay valid for one lease,
+/// so this node waits that long after it gains a limit, starts, or recovers from a stall. Meanwhile, the planners' renewals tell it who
+/// holds permits.
+/// </summary>
 internal sealed class Tenure(ReplicaCall call)
 {
-    // Nobody takes the place of a node that is silent for less.
+    // No other node takes over from a node that is silent for less than this.
     private static readonly TimeSpan Standstill = TimeSpan.FromSeconds(2);
 
+    // The views of the cluster from the last lease period, each with the time at which the permits granted under it have expired.
     private readonly Queue<(Placement Placement, long UntilTicks)> _former = [];
     private Placement? _placement;
     private long _lastTicks;
 
-    /// <summary>Until when it may have missed what planners said, since it has just started or stood still.</summary>
+    /// <summary>The time until which this node may lack some planners' requests, because it has just started or stalled.</summary>
     public long DeafUntilTicks { get; private set; } = long.MinValue;
 
-    /// <summary>With each call of the core. True where owners may have changed.</summary>
+    /// <summary>
+    /// Records the current time and members. Call it in every turn. Returns true if the owners of limits may have changed.
+    /// </summary>
     public bool Follow()
     {
         var (now, before) = (call.Now, _placement);
@@ -29,7 +36,7 @@ internal sealed class Tenure(ReplicaCall call)
         return true;
     }
 
-    /// <summary>Null where another node owns the limit.</summary>
+    /// <summary>Returns the time from which this node may grant the limit's permits, or null if another node owns the limit.</summary>
     public long? GrantsFrom(LimitKey key)
     {
         if (key.OwnerIn(call.Placement) != call.Self) return null;

@@ -9,12 +9,15 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>
-/// Lets one task of the cluster at a time run on trial, as <see cref="LossRecord"/> demands. A trial is the one permit of a concurrency
-/// key, which a task gives back once it has passed, although it runs on. All of it can be made anew from the cells.
+/// Lets only one task in the cluster at a time run on trial. A task needs a trial if it is suspected of crashing its process (see
+/// <see cref="LossRecord"/>). A trial is the single permit of a built-in concurrency key. A task that survives its trial releases the
+/// permit and keeps running. This state is only in memory, and a new planner rebuilds it from the cells.
 /// </summary>
 internal sealed class Trials(ReplicaCall call)
 {
-    /// <summary>The key is in no namespace that a user can name, since tasks of all namespaces share processes.</summary>
+    /// <summary>
+    /// The namespace of the trial key. Users can't name it, and it is shared because tasks of all namespaces run in the same processes.
+    /// </summary>
     public const string Namespace = "swim:trials";
 
     private static readonly Limit OneAtATime = new("trial", 1, TimeSpan.Zero, OnLimit.Queue);
@@ -23,10 +26,10 @@ internal sealed class Trials(ReplicaCall call)
     private readonly PermitBook _permits = new(call);
     private readonly Queue<TaskRef> _moved = [];
 
-    /// <summary>The tasks that wait for a trial, or are on trial.</summary>
+    /// <summary>The tasks that are waiting for a trial or are on trial.</summary>
     public IReadOnlyCollection<TaskRef> Tasks => _trials.Keys;
 
-    /// <summary>True when the attempt may have a slot. If not, <see cref="TakeMoved"/> gives its task once it may.</summary>
+    /// <summary>Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeMoved"/> returns its task once it may.</summary>
     public bool Lets(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {
         if (!cells.MayHave(CellKind.AttemptEnd)) return true;
@@ -44,7 +47,9 @@ internal sealed class Trials(ReplicaCall call)
         return !trial.IsWaiting;
     }
 
-    /// <summary>The task has a claim, of this planner or a former one. It keeps the permit until its trial is over.</summary>
+    /// <summary>
+    /// Holds the permit for a claimed attempt until its trial is over, whether this planner or an earlier one claimed it.
+    /// </summary>
     public void Hold(WorkflowCells cells, TaskDefinition task)
     {
         if (!cells.MayHave(CellKind.AttemptEnd) || cells.StatusOf(task.Index) is not { } status) return;
@@ -60,13 +65,16 @@ internal sealed class Trials(ReplicaCall call)
         _permits.Hold(trial.Permit);
     }
 
-    /// <summary>The task needs no trial now. One that <paramref name="isHandedOver"/> while it runs leaves its permit to the next planner.</summary>
+    /// <summary>
+    /// Ends a task's trial or its wait. If <paramref name="isHandedOver"/> is true, a running task's permit is left for the next planner to
+    /// renew.
+    /// </summary>
     public void Release(TaskRef task, bool isHandedOver = false)
     {
         if (_trials.Remove(task, out var trial)) _permits.Release(trial.Permit, tells: !isHandedOver || !trial.Passage.HasStarted);
     }
 
-    /// <summary>What the task waits for, in words; null where it waits for no trial.</summary>
+    /// <summary>Describes the task's wait for a trial, for users. Returns null if it isn't waiting for one.</summary>
     public string? WhyHeld(TaskRef task) => _trials.GetValueOrDefault(task) is { IsWaiting: true } trial
         ? "its trial. It was lost twice, so it starts apart from other such tasks, "
             + $"in {Math.Max(0, trial.UntilTicks - call.Now.Ticks) / TimeSpan.TicksPerSecond} s at the latest."
@@ -78,10 +86,10 @@ internal sealed class Trials(ReplicaCall call)
         if (_trials[permit.Passage.Terms.Ref].IsWaiting) _moved.Enqueue(permit.Passage.Terms.Ref);
     }
 
-    /// <summary>The next task that may wait for a slot now; null where there is none.</summary>
+    /// <summary>Returns the next task whose wait or trial has ended, or null if there is none.</summary>
     public TaskRef? TakeMoved() => _moved.TryDequeue(out var task) ? task : null;
 
-    /// <summary>Time has passed: ends the trials that are passed, and the waits that have lasted too long.</summary>
+    /// <summary>Renews the permits, and ends the trials that have been passed and the waits that have timed out.</summary>
     public void Tend()
     {
         foreach (var permit in _permits.Renew())
@@ -93,7 +101,7 @@ internal sealed class Trials(ReplicaCall call)
         }
     }
 
-    /// <summary>Sends what this call has to say.</summary>
+    /// <summary>Sends this turn's permit requests and releases.</summary>
     public void Tell() => _permits.Tell();
 
     private Trial? Find(TaskRef task, int generation, int attempt) =>
@@ -104,7 +112,7 @@ internal sealed class Trials(ReplicaCall call)
     private Trial Open(WorkflowCells cells, TaskTerms terms, int generation, int attempt, LossRecord record)
     {
         Release(terms.Ref);
-        // One that has failed a trial goes first, or it would cost each task before it another attempt.
+        // A task that has failed a trial goes first. Otherwise, its crashes would cost every task ahead of it another attempt.
         var priority = record.HasFailedTrial ? Priority.Critical : Priority.Normal;
         var passage = new Passage(cells, terms, generation, attempt) { Namespace = Namespace, Precedence = new(priority, call.Now.WallMs) };
         _permits.Want(passage, OneAtATime);
@@ -117,10 +125,10 @@ internal sealed class Trials(ReplicaCall call)
 
         public Permit Permit => passage.Permits[0];
 
-        /// <summary>True where its task was turned away, and is to be looked at when the permit comes.</summary>
+        /// <summary>True if the task was blocked, and must be planned again when the permit is granted.</summary>
         public bool IsWaiting { get; set; }
 
-        /// <summary>When its wait ends, or its trial once it has started.</summary>
+        /// <summary>The time at which the wait ends or, once the attempt has started, at which the trial ends.</summary>
         public long UntilTicks { get; set; }
     }
 }

@@ -2,7 +2,10 @@ using Swim.Core.Planning.Queue;
 
 namespace Swim.Core.Planning.Limits;
 
-/// <summary>Lets only so many items of each line in at once; the others wait in their order.</summary>
+/// <summary>
+/// A non-blocking counting semaphore for each key, called a line. It admits a limited number of items per line, and queues the others by
+/// priority, fairness key and age. <c>LimitGate</c> uses it for <c>max_concurrency</c>, and to bound its requests for permits.
+/// </summary>
 internal sealed class Turnstile<TItem, TLine>(TimeSpan aging)
     where TItem : class
     where TLine : notnull
@@ -10,10 +13,12 @@ internal sealed class Turnstile<TItem, TLine>(TimeSpan aging)
     private readonly KeyQueue<TItem, Room> _waiting = new(aging, static room => room.Name);
     private readonly Dictionary<TLine, Room> _rooms = [];
     private readonly Dictionary<TItem, Room> _inside = [];
+
+    // The lines that may have both a waiting item and free capacity.
     private readonly Queue<Room> _changed = [];
     private long _opened;
 
-    /// <summary>It waits, until <see cref="TakeAdmitted"/> gives it.</summary>
+    /// <summary>Queues an item. It waits until <see cref="TakeAdmitted"/> returns it, even if its line has capacity now.</summary>
     public void Enter(TItem item, TLine line, int max, Precedence precedence)
     {
         var room = Open(line, max);
@@ -21,14 +26,14 @@ internal sealed class Turnstile<TItem, TLine>(TimeSpan aging)
         if (room.Inside.Count < max) _changed.Enqueue(room);
     }
 
-    /// <summary>It is inside, whether there is room or not.</summary>
+    /// <summary>Admits an item immediately, even if that exceeds the line's limit.</summary>
     public void Force(TItem item, TLine line, int max)
     {
         _waiting.Leave(item);
         Seat(item, Open(line, max));
     }
 
-    /// <summary>It is neither inside nor waiting any more.</summary>
+    /// <summary>Removes an item, whether it is admitted or waiting.</summary>
     public void Leave(TItem item)
     {
         if (!_inside.Remove(item, out var room) && (room = _waiting.LineOf(item)) is null) return;
@@ -38,7 +43,7 @@ internal sealed class Turnstile<TItem, TLine>(TimeSpan aging)
         else if (room.Inside.Count == 0) _rooms.Remove(room.Line);
     }
 
-    /// <summary>Lets the next one in for which there is room; null where there is none.</summary>
+    /// <summary>Admits and returns the next item whose line has capacity, or returns null if there is none.</summary>
     public TItem? TakeAdmitted()
     {
         for (; _changed.TryPeek(out var room); _changed.Dequeue())
@@ -52,7 +57,7 @@ internal sealed class Turnstile<TItem, TLine>(TimeSpan aging)
         return null;
     }
 
-    /// <summary>Those that an item waits for; null where it does not wait here.</summary>
+    /// <summary>Returns the admitted items that an item is waiting for, or null if the item isn't waiting.</summary>
     public IReadOnlyCollection<TItem>? InTheWayOf(TItem item) => _waiting.LineOf(item)?.Inside;
 
     public bool IsInside(TItem item) => _inside.ContainsKey(item);

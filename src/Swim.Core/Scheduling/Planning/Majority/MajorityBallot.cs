@@ -4,46 +4,49 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Majority;
 
-/// <summary>The votes on one attempt, round by round: of most of those that count one round has to be won.</summary>
+/// <summary>
+/// Counts the votes for one attempt's lease in a workflow with <c>consistency: majority</c>. The first round acquires the lease, and each
+/// later round renews it. A round is won when most of the counted voters have granted the lease.
+/// </summary>
 internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> voters, Placement placement)
 {
     private readonly SortedSet<NodeId> _granted = [];
     private readonly SortedDictionary<NodeId, (LeaseVote Vote, long Ticks)> _refused = [];
 
-    /// <summary>What is voted on.</summary>
+    /// <summary>The attempt whose lease is voted on.</summary>
     public AttemptId Attempt => attempt;
 
-    /// <summary>Those that count: all voters but those that have left.</summary>
+    /// <summary>The voters that count, which are all that haven't left the cluster.</summary>
     public IReadOnlyList<NodeId> Counted { get; private set; } = CountedOf(voters, placement);
 
-    /// <summary>The stamp of the round under way, which the answers name.</summary>
+    /// <summary>The timestamp that identifies the current round. Replies must repeat it.</summary>
     public ulong Round { get; private set; }
 
-    /// <summary>When it began.</summary>
+    /// <summary>When the current round began.</summary>
     public long AskedTicks { get; private set; }
 
-    /// <summary>Who said yes in this round.</summary>
+    /// <summary>The voters that have granted the lease in this round.</summary>
     public IReadOnlyCollection<NodeId> Granted => _granted;
 
-    /// <summary>Who said no in this round, why and when.</summary>
+    /// <summary>The voters that have rejected the lease in this round, each with its vote and the time at which that arrived.</summary>
     public IReadOnlyDictionary<NodeId, (LeaseVote Vote, long Ticks)> Refused => _refused;
 
-    /// <summary>How many are most of those that count.</summary>
+    /// <summary>The number of votes that make a majority.</summary>
     public int Needed => NeededOf(Counted.Count);
 
-    /// <summary>True when this round is won.</summary>
+    /// <summary>True if the current round is won.</summary>
     public bool IsWon => Counted.Count > 0 && _granted.Count >= Needed;
 
-    /// <summary>True when it cannot be won any more.</summary>
+    /// <summary>True if so many voters have rejected the lease that the round can't be won.</summary>
     public bool IsHopeless => Counted.Count - _refused.Count < Needed;
 
-    /// <summary>Most of so many.</summary>
+    /// <summary>Returns the size of a majority among the given number of voters.</summary>
     public static int NeededOf(int counted) => (counted / 2) + 1;
 
-    /// <summary>The voters that have not left.</summary>
+    /// <summary>Returns the voters that haven't left the cluster.</summary>
     public static NodeId[] CountedOf(IReadOnlyList<NodeId> voters, Placement placement) => [.. voters.Where(voter => !placement.HasLeft(voter))];
 
-    /// <summary>Begins a round: what was said before counts no more.</summary>
+    /// <summary>Begins a new round, and discards the earlier votes.</summary>
     public void Begin(ulong round, Placement placement, long ticks)
     {
         (Round, AskedTicks) = (round, ticks);
@@ -52,10 +55,10 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
         _refused.Clear();
     }
 
-    /// <summary>The lease to ask each of <see cref="Counted"/> for.</summary>
+    /// <summary>Creates the request to send to each voter in <see cref="Counted"/>.</summary>
     public AskedLease Ask(Placement placement, IReadOnlyList<ulong> ended) => new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
 
-    /// <summary>Takes in an answer; true when it is what wins the round.</summary>
+    /// <summary>Records a vote. Returns true only for the vote that wins the round.</summary>
     public bool Take(NodeId from, ulong round, LeaseVote vote, long ticks)
     {
         if (round != Round || !Counted.Contains(from)) return false;

@@ -4,33 +4,36 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Majority;
 
-/// <summary>How far a planner is with a claim that needs most home owners.</summary>
+/// <summary>The progress of a claim that needs the votes of a majority.</summary>
 internal enum MajorityPhase
 {
-    /// <summary>To be asked for again later.</summary>
+    /// <summary>The vote failed or isn't possible now, and is retried later.</summary>
     Waiting,
 
-    /// <summary>The voters were asked.</summary>
+    /// <summary>The requests have been sent to the voters.</summary>
     Asking,
 
-    /// <summary>Most said yes: to be written and dispatched at once.</summary>
+    /// <summary>A majority has granted the lease, so the claim must be written and dispatched right away.</summary>
     Won,
 }
 
-/// <summary>A task that a planner would like to claim with most home owners; a credit of the executor is held while it asks.</summary>
+/// <summary>
+/// A claim that a planner wants to make for a task with <c>consistency: majority</c>, while it collects the votes. A credit for the chosen
+/// slot is reserved during the vote. See <c>MajorityClaimCoordinator</c>.
+/// </summary>
 internal sealed class MajorityClaim(int generation, int number, long sinceUnixMs)
 {
     public int Generation => generation;
     public int Number => number;
 
-    // When it was first wanted.
+    // When the planner first tried to claim this attempt.
     public long SinceUnixMs => sinceUnixMs;
 
     public MajorityPhase Phase { get; set; }
     public MajorityBallot? Ballot { get; set; }
     public SlotSource Slot { get; set; }
 
-    /// <summary>The home of its task when that slot was chosen, if it has one.</summary>
+    /// <summary>The task's preferred node at the time that the slot was chosen, or null if it has none.</summary>
     public NodeId? Home { get; set; }
     public long RetryTicks { get; set; }
 

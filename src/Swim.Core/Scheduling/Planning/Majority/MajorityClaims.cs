@@ -11,27 +11,60 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning.Majority;
 
 /// <summary>
-/// The planner's side of claims that need most home owners. Two steps: most voters grant a lease on a token (<see cref="MajorityVoter"/>),
-/// so nobody else can; then the claim is written and most home owners have it on disk, so whoever plans next knows of it. Only then is it
-/// dispatched. While votes are wanting nothing is written: the task stays ready.
+/// The planner's side of claims in workflows with <c>consistency: majority</c>, whose attempts must not overlap even during a partition. An
+/// attempt is dispatched only after most voters have granted a lease on its token, and most home owners have its claim on disk. Until the
+/// vote is won, nothing is written and the task stays ready.
 /// </summary>
+/// <remarks>
+/// The voters are the workflow's home owners at the time of its submission. A claim goes through these steps:
+/// <list type="number">
+/// <item><c>ClaimGranter</c> takes the task from the ready queue and reserves a credit. <c>RequestVotes</c> creates a token
+/// (<c>MajorityTokens.Next</c>), and sends it to the voters.</item>
+/// <item>Each <see cref="MajorityVoter"/> grants a lease on the token, unless another token holds the lease for that task and
+/// generation.</item>
+/// <item><c>OnVote</c> counts the replies. If the vote fails or times out, the credit is released and the task returns to step 1 later. If
+/// it is won, the task is planned again.</item>
+/// <item><c>ClaimGranter</c> takes the result with <c>TakeWon</c>, and writes the claim with the token as its timestamp.</item>
+/// <item><c>DispatchWhenDurable</c> holds the dispatch until most home owners have that write on disk (<c>OnAcked</c>), and then sends it
+/// with the lease's expiry time.</item>
+/// <item>While the executor sends heartbeats, <c>MajorityLeaseRenewer</c> repeats the vote four times per lease, and sends
+/// <c>LeaseExtended</c> after each win. The executor stops the attempt by itself if the lease expires.</item>
+/// <item>When the attempt is known to have stopped, <c>RecordEnded</c> remembers its token. The next request lists that token, so the
+/// voters don't wait for its lease to expire.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>A voter has at most one live lease for a task and generation, so two attempts can't both have a majority.</item>
+/// <item>An executor's lease ends before any voter's does (see <c>MajorityTiming</c>).</item>
+/// <item>A dispatched claim is on most home owners, so the next planner with a majority knows of it. Attempt numbers and
+/// <c>at_most_once</c> depend on that.</item>
+/// <item>A token is reported as ended only if its attempt can't be running.</item>
+/// </list>
+/// </remarks>
 internal sealed class MajorityClaims(ReplicaCall call, CellStore store, ReplicationAcks acks, CreditBook credits, ClaimBook claims)
 {
-    /// <summary>Claims under way or to be asked for again; of more only the workflow is remembered.</summary>
+    /// <summary>
+    /// The maximum number of pending claims. If a claim is evicted, only its workflow is remembered, and is planned again at the next tick.
+    /// </summary>
     public const int ClaimsMax = 20_000;
 
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), MajorityClaim> _claims = [];
+
+    // The tokens of each task's earlier claims that no executor is running or will run.
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), List<ulong>> _ended = [];
     private readonly SortedDictionary<AttemptId, (ulong Seq, SlotSource Slot, Dispatch Dispatch)> _undurable = [];
     private readonly SortedSet<WorkflowId> _crowded = [];
 
-    /// <summary>The claim that the task waits for; null where it waits for none.</summary>
+    /// <summary>Returns the claim for which the task is collecting votes, or null.</summary>
     public MajorityClaim? Find(WorkflowId workflow, int task) => _claims.GetValueOrDefault((workflow, task));
 
-    /// <summary>True while the claim waits for the disks of most home owners.</summary>
+    /// <summary>Returns true while a written claim is waiting to reach the disks of most home owners.</summary>
     public bool IsUndurable(AttemptId attempt) => _undurable.ContainsKey(attempt);
 
-    /// <summary>True when nothing can be done for the claim now: its voters are asked, or it is not yet time to ask again.</summary>
+    /// <summary>
+    /// Returns true if the attempt must wait, because its vote is in progress or its retry isn't due. Discards a pending claim for another
+    /// attempt.
+    /// </summary>
     public bool IsUnderWay(WorkflowId workflow, int task, int generation, int number)
     {
         if (!_claims.TryGetValue((workflow, task), out var claim)) return false;
@@ -41,7 +74,9 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         return false;
     }
 
-    /// <summary>The claim if its votes are won and it can be dispatched in time; it is taken out.</summary>
+    /// <summary>
+    /// Removes and returns the pending claim if its vote is won and its executor is still usable. Otherwise, returns null.
+    /// </summary>
     public MajorityClaim? TakeWon(WorkflowId workflow, int task, int generation, int number)
     {
         if (!_claims.TryGetValue((workflow, task), out var claim) || claim.Phase != MajorityPhase.Won) return null;
@@ -55,7 +90,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         return null;
     }
 
-    /// <summary>True when enough voters are believed to be up; if not, the claim waits.</summary>
+    /// <summary>Returns true if enough voters appear to be up. Otherwise, schedules a retry of the claim.</summary>
     public bool CanBeWon(WorkflowCells cells, int task, int generation, int number)
     {
         var counted = MajorityBallot.CountedOf(cells.Submission!.Voters, call.Placement);
@@ -65,7 +100,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         return false;
     }
 
-    /// <summary>Asks the voters for a lease; a credit of the executor is held for it.</summary>
+    /// <summary>Asks the voters for a lease. The caller has reserved a credit for the slot.</summary>
     public void Ask(WorkflowCells cells, int task, int generation, int number, SlotSource slot, NodeId? home)
     {
         var claim = Open((cells.Id, task), generation, number);
@@ -77,7 +112,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         foreach (var voter in ballot.Counted) call.Send(voter, new MajorityAsk(token, [lease]));
     }
 
-    /// <summary>A voter's answer on a claim; gives the workflow to plan anew where it decides.</summary>
+    /// <summary>Records a vote. Returns the workflow to plan again if this vote wins the round.</summary>
     public WorkflowId? OnVote(NodeId from, ulong round, LeaseVote vote)
     {
         var key = (vote.Attempt.Workflow, vote.Attempt.Task);
@@ -90,7 +125,10 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         return vote.Attempt.Workflow;
     }
 
-    /// <summary>The claim is written; it is dispatched, with the credit that was set aside, once most home owners have that write on disk.</summary>
+    /// <summary>
+    /// Sends the dispatch, with the reserved credit, once most home owners have the claim on disk. <c>seq</c> is the number of the claim's
+    /// write.
+    /// </summary>
     public void Dispatch(SlotSource slot, Dispatch dispatch, ulong seq)
     {
         _ended.Remove((dispatch.Attempt.Workflow, dispatch.Attempt.Task));
@@ -98,21 +136,24 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         SendDurable(dispatch.Attempt);
     }
 
-    /// <summary>An owner has more of this node's writes of the bucket on disk.</summary>
+    /// <summary>Sends the dispatches that have become possible, because an owner has acknowledged more writes of the bucket.</summary>
     public void OnAcked(int bucket)
     {
         if (_undurable.Count == 0) return;
         foreach (var attempt in _undurable.Keys.Where(attempt => Buckets.BucketOf(attempt.Workflow.Place) == bucket).ToList()) SendDurable(attempt);
     }
 
-    /// <summary>That claim ended by its executor's own word, or was never begun and never will be: it stands in nobody's way.</summary>
+    /// <summary>
+    /// Records that an attempt has stopped according to its executor, or never started and never will. Its lease then doesn't block the
+    /// next attempt.
+    /// </summary>
     public void NoteEnded(AttemptId attempt)
     {
         Drop(attempt);
         var key = (attempt.Workflow, attempt.Task);
         if (!_ended.TryGetValue(key, out var tokens))
         {
-            // What is forgotten costs a wait until its lease has run out.
+            // Dropping a token is safe. The next attempt merely waits until that lease has expired.
             while (_ended.Count >= ClaimsMax) _ended.Remove(_ended.First().Key);
             _ended[key] = tokens = [];
         }
@@ -122,14 +163,14 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         tokens.Add(attempt.Token);
     }
 
-    /// <summary>The task needs no claim any more.</summary>
+    /// <summary>Discards the state of a task that no longer needs a claim.</summary>
     public void Forget(WorkflowId workflow, int task)
     {
         if (_claims.TryGetValue((workflow, task), out var claim)) Remove((workflow, task), claim);
         _ended.Remove((workflow, task));
     }
 
-    /// <summary>Time has passed: gives up asking where no answer comes. Gives the workflows to plan anew.</summary>
+    /// <summary>Times out the votes that got no reply, and retries those that are due. Returns the workflows to plan again.</summary>
     public SortedSet<WorkflowId> Tend(Func<WorkflowId, bool> plans)
     {
         var touched = new SortedSet<WorkflowId>(_crowded);
@@ -153,7 +194,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         touched.Add(key.Workflow);
     }
 
-    // A refusal says how long it lasts: then it is worth asking again.
+    // A rejection says how long its reason lasts, so the retry happens when the first reason expires.
     private static TimeSpan WaitAfter(MajorityBallot ballot)
     {
         var waits = ballot.Refused.Values.Where(static refusal => refusal.Vote.RemainingMs > 0).Select(static refusal => TimeSpan.FromMilliseconds(refusal.Vote.RemainingMs)).ToList();
@@ -172,7 +213,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         }
 
         _undurable.Remove(attempt);
-        // Without it the executor may have no slot, and hands it back.
+        // If the credit was lost meanwhile, the executor may have no free slot, and then hands the attempt back.
         claim.Dispatch = dispatch with { CreditsUsed = credits.UseHeld(slot) };
         claim.SentTicks = call.Now.Ticks;
         call.Send(slot.Executor, claim.Dispatch);
@@ -209,7 +250,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         return _claims[key] = new MajorityClaim(generation, number, call.Now.WallMs);
     }
 
-    // Its token was never dispatched and never will be.
+    // The token was never dispatched and never will be, so it is recorded as ended.
     private void Fail((WorkflowId Workflow, int Task) key, MajorityClaim claim, TimeSpan wait)
     {
         credits.Unhold(claim.Slot);

@@ -4,69 +4,77 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Planning.Majority;
 
 /// <summary>
-/// A planner asks one voter for leases: on claims that it would like to make, or once more on those that run. Answered by
-/// <see cref="MajorityVotes"/> with the same round.
+/// A planner's request to one voter for the leases of attempts with <c>consistency: majority</c>. It covers new claims, or renews those of
+/// running attempts. The voter replies with <see cref="MajorityVotes"/> for the same round.
 /// </summary>
-/// <param name="Round">A stamp of the planner, taken before the question leaves: the executor's time counts from it.</param>
-/// <param name="Leases">At most <see cref="LeasesMax"/>.</param>
+/// <param name="Round">
+/// A timestamp that the planner takes before it sends the request. The executor counts its lease from this time.
+/// </param>
+/// <param name="Leases">The requested leases, at most <see cref="LeasesMax"/>.</param>
 public sealed record MajorityAsk(ulong Round, IReadOnlyList<AskedLease> Leases) : PeerMessage
 {
-    /// <summary>Most leases in one message.</summary>
+    /// <summary>The maximum number of leases in one message.</summary>
     public const int LeasesMax = 512;
 }
 
-/// <summary>One lease of a <see cref="MajorityAsk"/>.</summary>
-/// <param name="Attempt">For which attempt; its token names the claim.</param>
-/// <param name="Ended">Tokens of earlier claims on the task that no executor runs any more, or ever will: the planner knows for sure.</param>
-/// <param name="Voters">Who votes on the workflow, ascending, as its definition says.</param>
-/// <param name="Counting">Names those of them that the planner counts (<see cref="MajorityVoter.CountingOf"/>).</param>
+/// <summary>One lease that is requested in a <see cref="MajorityAsk"/>.</summary>
+/// <param name="Attempt">The attempt that needs the lease. Its token identifies the claim.</param>
+/// <param name="Ended">The tokens of the task's earlier claims that the planner knows no executor is running or will ever run.</param>
+/// <param name="Voters">The workflow's voters in ascending order, as stored in its definition.</param>
+/// <param name="Counting">A hash of the voters that the planner counts (see <see cref="MajorityVoter.CountingOf"/>).</param>
 public sealed record AskedLease(AttemptId Attempt, IReadOnlyList<ulong> Ended, IReadOnlyList<NodeId> Voters, ulong Counting)
 {
-    /// <summary>Most of <see cref="Ended"/>.</summary>
+    /// <summary>The maximum number of tokens in <see cref="Ended"/>.</summary>
     public const int EndedMax = 8;
 }
 
-/// <summary>A voter's answers to a <see cref="MajorityAsk"/>.</summary>
+/// <summary>A voter's reply to a <see cref="MajorityAsk"/>.</summary>
 public sealed record MajorityVotes(ulong Round, IReadOnlyList<LeaseVote> Votes) : PeerMessage;
 
-/// <summary>What a voter says of one lease.</summary>
-/// <param name="Attempt">Of which.</param>
-/// <param name="Verdict">Granted, or why not.</param>
-/// <param name="Holder">The token that has the lease instead; 0 unless <see cref="VoteVerdict.Held"/>.</param>
-/// <param name="RemainingMs">How long the reason lasts from now, in milliseconds; 0 where that is not known.</param>
+/// <summary>A voter's decision on one lease.</summary>
+/// <param name="Attempt">The attempt for which the lease was requested.</param>
+/// <param name="Verdict">Whether the lease was granted, or the reason why it wasn't.</param>
+/// <param name="Holder">The token that holds the lease if the verdict is <see cref="VoteVerdict.Held"/>, and otherwise 0.</param>
+/// <param name="RemainingMs">How many more milliseconds the reason for a rejection applies, or 0 if that is unknown.</param>
 public readonly record struct LeaseVote(AttemptId Attempt, VoteVerdict Verdict, ulong Holder, long RemainingMs);
 
-/// <summary>What a voter answers.</summary>
+/// <summary>A voter's decision on a request for a lease. Every value except <c>Granted</c> is a rejection.</summary>
 public enum VoteVerdict : byte
 {
-    /// <summary>For one lease from now nobody else gets it.</summary>
+    /// <summary>The lease is granted. For one lease period from now, the voter rejects other claims on the task.</summary>
     Granted = 1,
 
-    /// <summary>Another claim on the task has it.</summary>
+    /// <summary>Another claim on the task holds the lease.</summary>
     Held = 2,
 
-    /// <summary>The voter started less than a lease ago, and the workflow is older: it may have voted on it before.</summary>
+    /// <summary>
+    /// The voter started less than one lease ago, and the workflow is older, so the voter may have voted on it before the restart.
+    /// </summary>
     Restarted = 3,
 
-    /// <summary>The voter is none of those asked, or sees others who count.</summary>
+    /// <summary>The node isn't one of the request's voters, or it disagrees about which voters count.</summary>
     OtherVoters = 4,
 
-    /// <summary>One of those who vote left, or came back, less than a lease ago.</summary>
+    /// <summary>One of the voters left or came back less than one lease ago.</summary>
     Settling = 5,
 
-    /// <summary>The voter knows a later attempt, or an end, of the task.</summary>
+    /// <summary>The voter knows of a later attempt, or knows that the task has finished.</summary>
     Outdated = 6,
 
-    /// <summary>The voter has given as many leases as it can keep in mind.</summary>
+    /// <summary>The voter has reached its maximum number of leases.</summary>
     Full = 7,
 
-    /// <summary>The question's stamp, from which the executor counts its lease, is further ahead of the voter's clock than clocks may differ.</summary>
+    /// <summary>
+    /// The request's timestamp, from which the executor counts its lease, is further ahead of the voter's clock than the allowed skew.
+    /// </summary>
     Ahead = 8,
 }
 
-/// <summary>The executor may go on with these attempts until then.</summary>
-/// <param name="UntilUnixMs">By the executor's wall clock; the allowance for clocks that differ is taken off.</param>
-/// <param name="Attempts">Which ones.</param>
+/// <summary>Tells an executor that the leases of some of its attempts have been renewed.</summary>
+/// <param name="UntilUnixMs">
+/// The new expiry time by the executor's wall clock. The allowance for clock skew has already been subtracted.
+/// </param>
+/// <param name="Attempts">The attempts whose leases were renewed.</param>
 public sealed record LeaseExtended(long UntilUnixMs, IReadOnlyList<AttemptId> Attempts) : PeerMessage
 {
     /// <inheritdoc/>

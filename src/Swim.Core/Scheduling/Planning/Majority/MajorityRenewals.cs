@@ -6,14 +6,15 @@ using Swim.Core.Replication;
 namespace Swim.Core.Planning.Majority;
 
 /// <summary>
-/// Renews the leases of the claims that this planner looks after: one question to each voter for all of them, four times in a lease, and
-/// one word to each executor for all that were won. Whoever cannot win most votes lets its executors stop by themselves.
+/// Renews the leases of running attempts with <c>consistency: majority</c>, four times per lease. Each round sends one request to each
+/// voter for all attempts, and then tells each executor which leases were renewed. If the planner can't win a majority, it sends nothing,
+/// and the executors stop their attempts when the leases expire. <c>MajorityClaimCoordinator</c> describes the protocol.
 /// </summary>
 internal sealed class MajorityRenewals(ReplicaCall call, RunWriter writes, ClaimBook claims, Func<AttemptId, bool> isUndurable)
 {
     private long _due;
 
-    /// <summary>Asks the voters, when it is time.</summary>
+    /// <summary>Starts a new round of votes if one is due.</summary>
     public void Tend(Func<WorkflowId, bool> plans)
     {
         if (call.Now.Ticks < _due) return;
@@ -39,7 +40,7 @@ internal sealed class MajorityRenewals(ReplicaCall call, RunWriter writes, Claim
         }
     }
 
-    /// <summary>A voter's answers.</summary>
+    /// <summary>Counts a voter's reply, and extends the leases for which it completes a majority.</summary>
     public void OnVotes(NodeId from, MajorityVotes votes)
     {
         var won = new SortedDictionary<NodeId, List<AttemptId>>();
@@ -54,7 +55,7 @@ internal sealed class MajorityRenewals(ReplicaCall call, RunWriter writes, Claim
             call.Send(executor, new LeaseExtended(MajorityTiming.UntilMs(votes.Round, call.Settings.Lease), attempts));
     }
 
-    // Not for an executor that gives no sign, or that is to stop: its lease would only keep the next attempt waiting.
+    // A lease isn't renewed if its executor is silent or has been told to stop, because it would only delay the next attempt.
     private bool IsRenewed(AttemptId attempt, ClaimWatch claim) =>
         !claim.StopSent && !claim.HandedBack && !isUndurable(attempt) && call.Now.Since(claim.HeardTicks) <= MajorityTiming.SilenceMax;
 }

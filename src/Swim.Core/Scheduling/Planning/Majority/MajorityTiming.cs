@@ -3,31 +3,34 @@ using Swim.Core.Clocks;
 namespace Swim.Core.Planning.Majority;
 
 /// <summary>
-/// The times of majority leases. A voter counts a whole lease from when it was asked, on its monotonic clock. The executor counts from the
-/// planner's stamp, which is older than every such vote, and stops earlier by what clocks may differ: so it has stopped before any of
-/// most voters can let another in. Leases (Gray, Cheriton 1989), section 5 on clocks.
+/// The timing rules for the leases of attempts with <c>consistency: majority</c>. A voter counts a full lease from the arrival of the
+/// request, on its monotonic clock. The executor counts from the planner's timestamp, which is earlier than every vote, and subtracts the
+/// allowed clock skew. So the attempt has stopped before any voter of the majority can grant the lease to another. See Leases (Gray,
+/// Cheriton 1989), section 5 on clocks.
 /// </summary>
 internal static class MajorityTiming
 {
-    /// <summary>How far two clocks of a cluster may differ: 500 ms, the bound that stamps are held to.</summary>
+    /// <summary>The maximum difference between two clocks in a cluster. It is 500 ms, the same bound that timestamps must obey.</summary>
     public const long SkewMs = HybridLogicalClock.AcceptAheadMs;
 
-    /// <summary>How long an executor may take to carry out its stop: 100 ms.</summary>
+    /// <summary>The time that an executor may take to stop an attempt.</summary>
     public const long StopMs = 100;
 
-    /// <summary>No remaining time that is told is longer: an hour.</summary>
+    /// <summary>The largest remaining time that a vote may report, which is one hour.</summary>
     public const long RemainingMsMax = 3_600_000;
 
-    /// <summary>An answer that has not come after so long will not be waited for: 1 s.</summary>
+    /// <summary>How long the planner waits for the votes on a new claim.</summary>
     public static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A claim that was refused is asked for again after so long at most: 1 s.</summary>
+    /// <summary>The longest delay before a rejected claim is requested again.</summary>
     public static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>A lease is renewed only while its executor was heard of within so long: 3 s, three heartbeats.</summary>
+    /// <summary>A lease is renewed only if its executor has sent a heartbeat within this time, which is three heartbeat periods.</summary>
     public static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(3);
 
-    /// <summary>The wall time at which an executor has to stop an attempt whose last won round has that stamp.</summary>
+    /// <summary>
+    /// Returns the wall-clock time at which an executor must stop an attempt, given the timestamp of the last round that was won.
+    /// </summary>
     public static long UntilMs(ulong round, TimeSpan lease) =>
         new HlcTimestamp(round).PhysicalMs + (long)lease.TotalMilliseconds - StopMs - SkewMs;
 }

@@ -4,8 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Planning.Majority;
 
 /// <summary>
-/// Voters tell claims apart by their tokens, and the clocks of two planners may give the same stamp. So each planner takes only stamps
-/// with a remainder of its own. A voter has its place in the list; other nodes share the rest by their IDs.
+/// Creates fencing tokens that differ between planners. Voters tell claims apart by their tokens, but two planners' clocks can produce the
+/// same timestamp. So each planner uses only timestamps with its own remainder modulo 64. A voter's remainder is its index in the list of
+/// voters, and other nodes share the rest by their IDs.
 /// </summary>
 internal static class MajorityTokens
 {

@@ -10,16 +10,17 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning.Majority;
 
 /// <summary>
-/// The voter's side of majority claims: for one lease after it granted a token it refuses every other token for the same task and
-/// generation, unless the asker knows the granted one to have ended. Times only by the monotonic clock. Its votes are in memory alone: after
-/// a start it refuses for one whole lease whatever it may have voted on in an earlier life, which covers a lost disk and an old backup as well.
+/// The voter's side of claims with <c>consistency: majority</c>. For one lease after granting a token, it rejects every other token for the
+/// same task and generation, unless the planner knows that the granted one has ended. Leases are timed by the monotonic clock. Votes are
+/// only in memory, so after a restart the voter rejects for one lease anything that it may have voted on before. That also covers a lost
+/// disk or an old backup. <c>MajorityClaimCoordinator</c> describes the protocol.
 /// </summary>
 internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMonitor clock)
 {
-    /// <summary>Leases kept in mind; beyond it claims are refused.</summary>
+    /// <summary>The maximum number of leases in memory. Further claims are rejected.</summary>
     public const int LeasesMax = 100_000;
 
-    // Of more voters that are gone it must think as the asker does.
+    // If more voters than this are absent, this node and the planner must agree exactly on which voters count.
     private const int GoneMax = 8;
     private const int StrangersMax = 10_000;
 
@@ -34,7 +35,7 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
     private ulong _epoch;
     private long _sweepDue;
 
-    /// <summary>Names the voters that are counted: those that have not left.</summary>
+    /// <summary>Returns a hash of the voters that count, which are all that haven't left the cluster.</summary>
     public static ulong CountingOf(Placement placement, IReadOnlyList<NodeId> voters) => NameOf(MajorityBallot.CountedOf(voters, placement));
 
     private static ulong NameOf(IEnumerable<NodeId> counted)
@@ -50,7 +51,7 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
         return hash;
     }
 
-    /// <summary>The members changed: notes who has left or come back, and when that was heard of.</summary>
+    /// <summary>Records which members have left or come back, and when this node learned of it.</summary>
     public void OnPlacement()
     {
         var left = call.Placement.LeftMembers.ToList();
@@ -63,7 +64,8 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
             _isFirstLife = store.Writer == 0 && !store.IsDamaged && call.Placement.Epoch == 1;
         }
 
-        // A boot counter that the others had to correct: there were lives of which this disk knows nothing.
+        // If the other members had to correct this node's epoch, it has run before without this disk knowing, so the change counts as a
+        // restart.
         if (!_isStarted || call.Placement.Epoch != _epoch) (_started, _isFirstLife) = (call.Now, _isFirstLife && !_isStarted);
         (_isStarted, _epoch) = (true, call.Placement.Epoch);
 
@@ -71,14 +73,14 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
         _left.UnionWith(left);
     }
 
-    /// <summary>A planner asks.</summary>
+    /// <summary>Votes on each lease in a planner's request, and sends the reply.</summary>
     public void OnAsk(NodeId planner, MajorityAsk ask)
     {
         Func<AskedLease, LeaseVote> vote = IsAhead(ask.Round) ? static lease => new LeaseVote(lease.Attempt, VoteVerdict.Ahead, 0, 0) : Vote;
         call.Send(planner, new MajorityVotes(ask.Round, [.. ask.Leases.Select(vote)]));
     }
 
-    /// <summary>Forgets what has run out.</summary>
+    /// <summary>Removes the leases and membership changes that have expired.</summary>
     public void Tend()
     {
         if (call.Now.Ticks < _sweepDue) return;
@@ -94,7 +96,7 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
         }
     }
 
-    // The executor would count its lease from a time that has not come.
+    // The executor would count its lease from a time in the future, and so could outlast this voter's lease.
     private bool IsAhead(ulong round) => new HlcTimestamp(round).PhysicalMs > clock.SharedNow.WallMs + MajorityTiming.SkewMs;
 
     private LeaseVote Vote(AskedLease asked)
@@ -123,8 +125,10 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
     private static bool IsOtherSubmission(AskedLease asked, WorkflowCells? cells) =>
         cells?.Submission is { } submission && !submission.Voters.SequenceEqual(asked.Voters);
 
-    // The voters that the asker does not count and this node does; null where one of them is a member. Those that left are forgotten in time, by one node sooner than by another, and then count
-    // again. They do not vote, so that harms nobody: any two majorities have one in common of those that are left, whoever else is counted.
+    // Returns the voters that the planner doesn't count, or an empty list if it counts the same voters as this node. Returns null if one of
+    // them is still a member. Nodes drop departed members from their lists at different times, and then count them again. That is safe
+    // because departed voters don't vote: any two majorities still share one of the remaining voters. The planner sends only a hash, so
+    // each subset of the absent voters is tried.
     private List<NodeId>? LeftOut(AskedLease asked)
     {
         if (CountingOf(call.Placement, asked.Voters) == asked.Counting) return [];
@@ -138,7 +142,7 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
         return null;
     }
 
-    // One of which this node knows nothing may have left just now.
+    // A voter that this node doesn't know may have left just now, so its wait starts when this node first hears of it.
     private long StrangersTicks(List<NodeId> leftOut)
     {
         var last = long.MinValue;
@@ -159,12 +163,12 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
         return last;
     }
 
-    // Milliseconds until a lease has passed since then.
+    // Returns the milliseconds until one lease has passed since the given time.
     private long LeftOf(long sinceTicks) =>
         sinceTicks == long.MinValue ? 0 : Math.Max(0, (long)Math.Ceiling((call.Settings.Lease - call.Now.Since(sinceTicks)).TotalMilliseconds));
 
-    // Submitted in this life of the voter, whatever the submitter's clock, or there was no earlier one: none can have voted on it. By the others' clocks: one that
-    // is far behind would take everything for newer than its start.
+    // Returns true if the node has never run before, or the workflow was submitted after it started, allowing for clock skew. The start is
+    // measured by the other nodes' clocks, because with a slow local clock every workflow would appear newer.
     private bool IsNewborn(WorkflowCells? cells) =>
         _isFirstLife || (clock.IsJudged && cells?.Created.PhysicalMs > StartedMs + MajorityTiming.SkewMs);
 

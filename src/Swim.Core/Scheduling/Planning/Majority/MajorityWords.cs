@@ -5,10 +5,10 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning.Majority;
 
-/// <summary>Puts into words what a claim that needs most home owners waits for.</summary>
+/// <summary>Builds the text that tells a user why a task with <c>consistency: majority</c> is still waiting for its votes.</summary>
 internal static class MajorityWords
 {
-    /// <summary>Who is in reach, who agreed, who refused and for how long.</summary>
+    /// <summary>Describes which voters are reachable, which have agreed, and which have rejected the claim and for how long.</summary>
     public static string Of(ReplicaCall call, WorkflowCells cells, MajorityClaim claim)
     {
         var voters = cells.Submission!.Voters;

@@ -9,7 +9,11 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning.Methods;
 
-/// <summary>Checks the answer of a workflow method against its journal, and makes the children of its calls. It serves one answer.</summary>
+/// <summary>
+/// Validates the commands that a workflow method returns in one decision, before they are appended to its journal. It also builds the
+/// definitions of the child workflows that the decision's calls will start. <c>DecisionCoordinator</c> creates one instance for each
+/// decision.
+/// </summary>
 internal sealed class AnswerCheck(
     CellStore store, StepDefinitions definitions, WorkflowCells root, DecisionRequest request, DecisionAnswer answer)
 {
@@ -23,11 +27,12 @@ internal sealed class AnswerCheck(
     private readonly byte[][] _children = [.. answer.Documents.Select(static _ => Array.Empty<byte>())];
     private int _opened;
 
-    /// <summary>What is to be stored, once <see cref="FindFault"/> has found none.</summary>
+    /// <summary>The decision to store. Read it only after <see cref="FindFault"/> has returned null.</summary>
     public StoredDecision Stored => new(
         new Decision(request.Id, request.TimeMs, request.Inputs, answer.Commands) { Version = answer.Version, Needs = answer.Needs },
         _children);
 
+    /// <summary>Returns the failure for the first invalid command, or null if the decision is valid.</summary>
     public TaskFailure? FindFault()
     {
         for (var at = 0; at < answer.Commands.Count; at++)
@@ -45,6 +50,7 @@ internal sealed class AnswerCheck(
         return null;
     }
 
+    // Returns the rest of a sentence that says what is wrong with the command, or null if it is valid.
     private string? FaultOf(DecisionCommand command, int following)
     {
         if (command.OpensStep && command.Step != _journal.Steps.Count + ++_opened) return $"must be step {_journal.Steps.Count + _opened}";

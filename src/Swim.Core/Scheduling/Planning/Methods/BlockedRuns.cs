@@ -9,7 +9,10 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Planning.Methods;
 
-/// <summary>Tries blocked runs again after a cancel, and when the workers change: a deployment may have corrected their code.</summary>
+/// <summary>
+/// Retries blocked runs of workflow methods before their backoff has elapsed. A run is blocked when its last decision failed. It is retried
+/// early after a cancellation, and when the workers change, because a deployment may have fixed its code.
+/// </summary>
 internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offers, Agenda agenda)
 {
     private const string WorkerTooOld = "WORKER_TOO_OLD";
@@ -20,7 +23,10 @@ internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offe
     private PoolDirectory? _workers;
     private long _lookTicks;
 
-    /// <summary>Returns true if a blocked run is to be tried before its time. Otherwise it is looked at when the workers change.</summary>
+    /// <summary>
+    /// Returns true if a blocked run should be retried now. A run that is still backing off is also registered, and is planned again when
+    /// the workers change.
+    /// </summary>
     public bool TryHasten(WorkflowCells root, MethodRun method, TaskStatus status)
     {
         if (method.Block is not { } block) return false;
@@ -28,10 +34,10 @@ internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offe
         if (hasNewCancel) method.CancelOvertakesIn = status.Generation;
         if (status.Detail.RetryAtUnixMs <= call.Now.WallMs) return false;
 
-        // A method that ends its process changes the workers with each attempt.
+        // A method that crashes its process changes the workers with each attempt, so it must keep its backoff.
         if (block.Code == Losses.Poisoned) return false;
         var hasNewWorkers = method.TriedWith?.Catalogs != offers.Directory.Catalogs;
-        // The node of a newer worker may have come back, with the catalog that it had before.
+        // The node of a newer worker may have come back with the same catalog as before.
         hasNewWorkers |= block.Code == WorkerTooOld && method.TriedWith != offers.Directory;
         method.TriedWith = offers.Directory;
         _runs.Add(root.Id);

@@ -13,8 +13,9 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// Finds what a workflow method has not been told yet. Inputs come in the order of their times, so that a race between a step, an event and
-/// a timer ends the same way after an outage.
+/// Collects the inputs for a workflow method's next decision: the step outcomes, events, expired timers and cancellation that the method
+/// hasn't received yet. Inputs are ordered by their times, so that a race between a step, an event and a timer has the same result after an
+/// outage.
 /// </summary>
 internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long wallMs)
 {
@@ -34,18 +35,21 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     private IEnumerable<Step> DueTimers =>
         journal.NextDeadlineMs <= TimeMs ? journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs) : [];
 
-    /// <summary>Returns the inputs of the next decision. The arguments are for the first one.</summary>
+    /// <summary>
+    /// Returns the inputs of the next decision. <c>arguments</c> is used only for the first decision, which starts the method.
+    /// </summary>
     public List<DecisionInput> Take(AttemptId attempt, ReadOnlyMemory<byte> arguments)
     {
         if (journal.Decisions.Count == 0) return [new DecisionInput(InputKind.Started) { Json = arguments, Seed = journal.Key }];
-        // A cancel overtakes the input on which the run is blocked or would continue as a new run, or it would never arrive.
+        // A cancellation overtakes the input on which the run is blocked, or on which it would continue as a new run. Otherwise, it would
+        // never be delivered.
         if (root.Method is { IsCancelPending: true } method && method.CancelOvertakesIn == attempt.Generation) return [CancelOf()];
 
-        // A repeated decision gets fewer inputs, since the answer to all of them at once may be too large or take too long.
+        // A repeated decision gets fewer inputs, because the response to all of them at once may be too large or take too long.
         var count = CountsByAttempt[Math.Min(attempt.Attempt, CountsByAttempt.Length) - 1];
         count = Math.Min(count, journal.Work?.InputsMax ?? count);
         var candidates = Candidates().OrderBy(static one => one.AtMs).ToList();
-        // While more are waiting, the number grows back by an eighth with each decision.
+        // While more inputs are waiting, the limit grows back by an eighth with each decision.
         journal.Work?.InputsMax = candidates.Count > count ? count + (count / 8) + 1 : null;
         var inputs = new List<DecisionInput>();
         var bytes = 0;
@@ -54,7 +58,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
             if (make() is not { } input) continue;
             bytes += BytesOfInput + input.Json.Length + Encoding.UTF8.GetByteCount(input.Message);
 
-            // Polls expire together, so that a method can find several names empty at the same moment.
+            // Polls (waits with a zero timeout) expire together, so that a method can find several event names empty at the same moment.
             var isFull = inputs.Count >= count && journal.FindStep(input.Step)?.IsPoll != true;
             if (inputs is [var first, ..] && (isFull || bytes > JournalLimits.DecisionBytesMax || !MayFollow(input, first))) break;
             inputs.Add(input);
@@ -69,7 +73,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
         return new DecisionInput(InputKind.Event, wait.Number) { Json = sent.Payload, EventId = sent.Id };
     }
 
-    // A flow fails with the error of the task that has caused it.
+    // A flow fails with the error of the innermost task that caused the failure.
     private static TaskFailure FailureOf(WorkflowCells child)
     {
         if ((child.Run!.FirstFailed() ?? child.Run!.FirstFailedHandler()) is not { } task) return Cancellation;
@@ -79,8 +83,9 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
             : own;
     }
 
-    // The method may react to an input by cancelling a wait, which would lose that wait's event. It may also begin a wait that an
-    // older event or deadline satisfies, and a later input of the same decision would overtake that.
+    // Returns true if the input may share a decision with the first one. The method may react to an input by cancelling a wait, which would
+    // lose that wait's event. It may also start a wait that an older event or deadline satisfies, and a later input of the same decision
+    // would then overtake that.
     private bool MayFollow(DecisionInput input, DecisionInput first) => input.Kind switch
     {
         InputKind.Event => false,
@@ -91,7 +96,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
 
     private long DeadlineOf(DecisionInput due) => journal.FindStep(due.Step)!.DeadlineMs;
 
-    // Results may be large, so an input is made only when its turn has come.
+    // Results may be large, so each input is created only if it is needed.
     private IEnumerable<(long AtMs, Func<DecisionInput?> Make)> Candidates()
     {
         foreach (var (atMs, step) in journal.Work?.Ended.Take(CountMax) ?? []) yield return (atMs, () => EndOf(journal.FindStep(step)!));
@@ -110,7 +115,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
         return timers.FindAll(timer => timer.IsPoll ? !hasPolledEvent : !journal.Inbox.HasEventFor(timer));
     }
 
-    // After an outage, the run's timeout is recorded later than it has expired. It counts from the submission, release or last retry.
+    // After an outage, the run's timeout is recorded later than it expired, so its real time is computed. It counts from the submission,
+    // release or last retry.
     private long CancelledAtMs()
     {
         var recordedMs = root.Entered?.Timestamp.PhysicalMs ?? 0;
@@ -126,7 +132,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
         Message = (FlowWords.WhyStopped(root) ?? Cancellation).Message,
     };
 
-    // A merge may have opened the child again.
+    // Returns null if the child is missing, or a merge has reopened it.
     private DecisionInput? EndOf(Step call)
     {
         if (root.Child(call.Child!.Value) is not { IsOpen: false } child)

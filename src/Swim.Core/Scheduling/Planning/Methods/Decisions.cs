@@ -12,19 +12,23 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Planning.Methods;
 
-/// <summary>Makes the question for an attempt of a workflow method, and appends its answer to the journal.</summary>
+/// <summary>
+/// Builds the request for each attempt of a workflow method, and appends the method's response to its journal. Such an exchange is a
+/// decision: the method receives what has happened since its last decision, and returns what to start next. <c>MethodPlanner</c> describes
+/// the protocol.
+/// </summary>
 internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Offers offers)
 {
-    // This is about what the child of a call takes beside its values.
+    // The approximate memory of a call's child workflow, apart from its values.
     private const int BytesOfChild = HeldMemory.OfWorkflow + HeldMemory.OfRun + HeldMemory.OfTask + HeldMemory.OfStep + 1_500;
 
     private readonly MethodStatuses _statuses = new(call, writes);
     private readonly StepDefinitions _definitions = new();
 
-    /// <summary>The arguments of every attempt. The method gets its own with the first input.</summary>
+    /// <summary>The arguments in every dispatch. The method receives its real arguments with its first input.</summary>
     public static byte[] NoArguments => [.. "{}"u8];
 
-    /// <summary>The attempt has just been claimed, in an open term. Returns its dispatch with the question.</summary>
+    /// <summary>Adds the decision request to the dispatch of an attempt that has just been claimed in an open term.</summary>
     public Dispatch Ask(WorkflowCells root, Dispatch dispatch)
     {
         var method = root.Method!;
@@ -40,7 +44,10 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         return dispatch with { Arguments = NoArguments, ForWorker = dispatch.ForWorker! with { Decide = request } };
     }
 
-    /// <summary>Only the planner that has asked stores an answer, and only in the same term. After any other, the method is asked again.</summary>
+    /// <summary>
+    /// Appends the method's response, but only if this planner made the request and still holds the same term. Otherwise, the decision is
+    /// requested again.
+    /// </summary>
     public void Commit(WorkflowCells root, AttemptEnded ended)
     {
         var method = root.Method!;
@@ -62,14 +69,19 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         }
     }
 
-    /// <summary>Ends a run that is stopped before its first decision, or by force.</summary>
+    /// <summary>
+    /// Appends a final decision without running the method, for a run that was stopped before its first decision or by force.
+    /// </summary>
     public void CancelWithoutCode(Leadership lead)
     {
         var decision = new Decision(IdOf(writes.Tick().Value), call.Now.WallMs, [], [new DecisionCommand(CommandKind.Cancelled)]);
         proposer.Append(lead, decision.Id, Blob.Of(new StoredDecision(decision, []).Encode()));
     }
 
-    /// <summary>Answers a retry by hand. If what the term has brought to light forbids it, the run keeps its end.</summary>
+    /// <summary>
+    /// Appends the entry for a manual retry, which voids the decisions since the last call. If entries found in this term forbid the retry,
+    /// the run keeps its outcome.
+    /// </summary>
     public void Rewind(Leadership lead)
     {
         var root = lead.Root;
@@ -81,12 +93,13 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         proposer.Append(lead, IdOf(writes.Tick().Value), writes.WriteParts(root.Id, retry.Encode()), kept);
     }
 
-    // The method has finished because a poll found nothing, but an event has been stored since.
+    // Returns true if the method finished because a poll found nothing, but an event has been stored since.
     private static bool MissesEvent(Journal journal, DecisionRequest request, DecisionAnswer? answer) =>
         answer?.Commands is [.., { EndsRun: true }] && request.Inputs.Any(input =>
             input.Kind == InputKind.Due && journal.FindStep(input.Step) is { } wait && journal.Inbox.HasEventFor(wait));
 
-    // The method wants to continue, but its run was cancelled first. It is asked again with only the cancellation, so that it can clean up.
+    // Returns true if the method wants to continue as a new run, but was cancelled first. It is then asked again with only the
+    // cancellation, so that it can clean up.
     private static bool TryOvertakeWithCancel(MethodRun method, AttemptId attempt, DecisionAnswer? answer)
     {
         if (answer?.Continues != true || !method.IsCancelPending || method.Journal.Decisions.Count == 0) return false;
@@ -123,7 +136,7 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
             ? new(MemoryShares.NotEnough, refusal.Message, Retryable: false)
             : null;
 
-    // The last decision always has room, so that a run at a limit can be ended.
+    // The final decision is always accepted if it fits in a blob, so that a run that has reached a limit can still finish.
     private TaskFailure? WhyNoRoom(WorkflowCells root, StoredDecision stored, int bytes)
     {
         var commands = stored.Decision.Commands;

@@ -11,17 +11,19 @@ using Swim.Core.Runs.Keys;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// Hands a run over to its successor once the method's decision to continue is firm. It writes the successor, copies the unreceived
-/// signals, waits until a quorum has all of that, and then links the two runs in the same way.
-/// Design: docs/internals/entities.md.
+/// Implements continue-as-new: it hands a workflow method's run over to its successor, once the decision to continue is committed. It
+/// writes the successor, copies the unreceived signals, and waits until a quorum has those writes. It then links the two runs, and waits
+/// for a quorum again. Design: docs/internals/entities.md.
 /// </summary>
-/// <remarks>A handover ignores the limits for new work. Otherwise a full node would stall every entity, and could seal none.</remarks>
+/// <remarks>A handover ignores the limits for new work. Otherwise, a full node would stall every entity, and could archive none.</remarks>
 internal sealed class Handovers(CellStore store, RunWriter writes, Proposer proposer, Agenda agenda, PackLoads loads)
 {
-    // After so many failed reads, the chain continues without updating its first run.
+    // After this many failed reads of a history file, the chain continues without updating its first run.
     private const int ReadsMax = 4;
 
-    /// <summary>Takes the next step. The open term guarantees that this node has every signal that was acknowledged.</summary>
+    /// <summary>
+    /// Performs the next step of the handover. The open term guarantees that this node has every signal that was acknowledged.
+    /// </summary>
     public void Advance(Leadership lead)
     {
         var (run, method) = (lead.Root, lead.Root.Method!);
@@ -98,8 +100,8 @@ internal sealed class Handovers(CellStore store, RunWriter writes, Proposer prop
         agenda.Soon(id);
     }
 
-    // A copy keeps its key, which holds the stamp that orders it. Existing copies are written again, because votes may not cover the
-    // writes of an earlier planner.
+    // A copy keeps its key, which contains the timestamp that orders it. Existing copies are written again, because a quorum's confirmation
+    // may not cover the writes of an earlier planner.
     private void CopySignals(WorkflowCells run, WorkflowId successor, Handover handover)
     {
         while (!store.Budget.IsSpent && handover.Uncopied.TryDequeue(out var key))

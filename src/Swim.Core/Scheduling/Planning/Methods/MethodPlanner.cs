@@ -13,9 +13,36 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// The planner's part in workflow methods: carries out firm decisions, and says when the next is due. Each write makes the planner look
-/// again, so a look takes one step. Design: docs/internals/workflow-methods.md.
+/// The part of the planner that runs workflow methods. It carries out a run's committed decisions, and determines when the next decision is
+/// due. Every write causes the run to be planned again, so each call performs only one action. Design: docs/internals/workflow-methods.md.
 /// </summary>
+/// <remarks>
+/// A method is one task that runs many times. Each attempt makes one decision, and the run's owners agree on the journal of decisions by
+/// Multi-Paxos. A decision goes through these steps:
+/// <list type="number">
+/// <item><c>AdvanceTask</c> finds new inputs (<c>DecisionInputCollector.HasAny</c>), such as a step's outcome, a signal, a timer or a
+/// cancellation. A run without inputs sleeps, and needs no term.</item>
+/// <item><c>TryGetLeadership</c> obtains the run's term from <c>Proposer.Lead</c>. The run is planned again when a quorum has confirmed the
+/// term (<c>Wake</c>).</item>
+/// <item><c>MethodStatusWriter.RequestDecision</c> makes the method's task pending in a new generation. <c>Planner</c> then claims it like
+/// any other task, and <c>DecisionCoordinator.AttachRequest</c> adds the inputs to the dispatch.</item>
+/// <item>A worker runs the method. <c>DecisionCoordinator.Commit</c> validates the response and appends it to the journal. A failure blocks
+/// the run instead, and the attempt is retried with backoff.</item>
+/// <item>Once a quorum has committed the entry, <c>StepChildSupervisor.Reconcile</c> starts a child workflow for each new call, and stops
+/// the children of cancelled calls.</item>
+/// <item><c>MethodStatusWriter.MarkWaiting</c> shows the task as waiting, until the next input leads back to step 1.</item>
+/// <item>After the final decision, <c>HandoverCoordinator</c> creates the successor if the method continues as a new run. Once the open
+/// steps have stopped, <c>MethodStatusWriter.Finish</c> writes the outcome.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>Only a committed decision starts a child or finishes the run.</item>
+/// <item>An entry is appended only in an open term, and only after the previous entry is committed.</item>
+/// <item>A response is stored only by the planner that requested it, in the same term.</item>
+/// <item>The task's generation follows the number of committed decisions, so a planner that is behind can't reopen a run.</item>
+/// <item>If the journal has forked, nothing in the run's tree is claimed until a forced cancellation.</item>
+/// </list>
+/// </remarks>
 internal sealed class MethodPlanner(
     ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Decisions decisions, Offers offers, Agenda agenda,
     TaskEnds ends, Handovers handovers)
@@ -43,10 +70,12 @@ internal sealed class MethodPlanner(
         Finish,
     }
 
-    /// <summary>Looks at a task of a run. Returns true if it is now to be planned as any other task is.</summary>
+    /// <summary>
+    /// Performs the next action for a task of a workflow method's run. Returns true if the caller should now plan the task like any other.
+    /// </summary>
     public bool Follow(WorkflowCells root, RunState run, TaskDefinition task)
     {
-        // The delay before a method ends the run when it is cancelled, so that waits until the cancel is firm.
+        // Cancelling the delay before a method finishes the run, so that must wait until a quorum has confirmed the cancellation.
         if (!task.IsReplayed) return run[task.Index].IsTerminal() || !run.Stops(task) || root.HasLostKey || proposer.Lead(root)?.IsIdle == true;
 
         var method = run.Method!;
@@ -67,7 +96,7 @@ internal sealed class MethodPlanner(
         return false;
     }
 
-    /// <summary>Has the planner look at the runs that have got a term or a confirmation, and at their rivals.</summary>
+    /// <summary>Replans the runs that have obtained a term or a confirmation, and the other runs that compete for their keys.</summary>
     public void Wake()
     {
         while (proposer.Woken.TryDequeue(out var id))
@@ -78,6 +107,7 @@ internal sealed class MethodPlanner(
         }
     }
 
+    /// <summary>Warns about signals that a finished run never received.</summary>
     public void ReportLeftoverSignals(WorkflowCells ended)
     {
         if (ended.EventCount == 0 || ended.Method!.Journal is not { Inbox: { UnreceivedCount: > 0 } inbox } journal) return;
@@ -95,7 +125,7 @@ internal sealed class MethodPlanner(
         static string NameOf(Cell signal) => CellPayloads.Read(signal, EventValue.Read).Name;
     }
 
-    /// <summary>The workflow has ended, or is gone.</summary>
+    /// <summary>Releases the in-memory state of a run that has finished or was deleted.</summary>
     public void Forget(WorkflowId workflow)
     {
         proposer.Forget(workflow);
@@ -108,14 +138,15 @@ internal sealed class MethodPlanner(
         _blocked.Tend();
     }
 
-    // After a fork, the run may have ended on one branch while steps of the other are open.
+    // After a fork, the run may have finished on one branch while steps of the other branch are still open.
     private void WakeChildren(WorkflowCells root)
     {
         foreach (var child in root.OpenStepChildren().Where(static child => child is { IsOpen: true, Phase: WorkflowPhase.Active }))
             agenda.Soon(child.Id);
     }
 
-    // A called workflow may have succeeded on a lost branch before its caller heard of it. No journal names it, so the bucket is searched.
+    // A called workflow may have succeeded on a lost branch before its caller received the result. No journal refers to it, so the bucket
+    // is searched.
     private void WakeBranches(WorkflowCells root, MethodRun method)
     {
         if (method.HasWokenBranches) return;
@@ -201,7 +232,7 @@ internal sealed class MethodPlanner(
         }
     }
 
-    // Returns null unless this node can append now. A new term may make more entries firm, which must be carried out first.
+    // Returns null unless this node can append now. A new term may commit more entries, which must be carried out first.
     private Leadership? TakeLead(WorkflowCells root, Journal journal)
     {
         var tail = journal.Tail;
@@ -214,6 +245,7 @@ internal sealed class MethodPlanner(
         && (method.Asked?.Attempt, method.Asked?.Term) != (ClaimedAttempt.Of(lead.Root.Id, method.Task.Index, status), lead.Term)
         && !HasDied(status.Detail.Executor, status.Detail.ExecutorEpoch);
 
-    // Such a loss is counted as usual, or a method that ends its planner's process would do so without a pause.
+    // An attempt whose executor has died must count as lost. Otherwise, a method that crashes its planner's process would be retried
+    // without a delay.
     private bool HasDied(NodeId executor, ulong epoch) => call.Placement.EpochOf(executor) > epoch || call.Placement.IsDown(executor);
 }

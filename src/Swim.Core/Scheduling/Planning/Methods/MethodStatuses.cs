@@ -10,8 +10,9 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// Writes the status of a workflow method's task. After n firm decisions it waits in generation 2n - 1, and is asked or ends in generation
-/// 2n. So no status of a planner that is behind can outrank a later one.
+/// Writes the status of a workflow method's task. After n committed decisions, the task waits in generation 2n - 1, and runs its next
+/// decision or finishes in generation 2n. A higher generation wins every merge, so a status from a planner that is behind can't replace a
+/// later one.
 /// </summary>
 internal sealed class MethodStatuses(ReplicaCall call, RunWriter writes)
 {
@@ -19,7 +20,7 @@ internal sealed class MethodStatuses(ReplicaCall call, RunWriter writes)
     private const long LongestBackoffMs = 3_600_000;
     private const int DoublingsMax = 12;
 
-    /// <summary>True if the status asks for the decision that follows the firm ones.</summary>
+    /// <summary>Returns true if the status already requests the decision that follows the committed ones.</summary>
     public static bool IsAsking(MethodRun method, TaskStatus? status) =>
         status?.IsControl != true && (status?.Generation ?? 0) >= AskingGenerationOf(method) && (status?.Generation ?? 0) != method.DecidedIn;
 
@@ -34,14 +35,17 @@ internal sealed class MethodStatuses(ReplicaCall call, RunWriter writes)
         Write(root, Next(root, AskingGenerationOf(root.Method!) - 1), TaskState.Running, 1, detail);
     }
 
-    /// <summary>The next attempt is due at once.</summary>
+    /// <summary>Makes the next attempt due immediately.</summary>
     public void Repeat(WorkflowCells root, TaskStatus status)
     {
         var detail = TaskStatusDetail.Empty with { Failure = status.Detail.Failure, RetryAtUnixMs = call.Now.WallMs };
         Write(root, status.Generation, TaskState.RetryWait, status.Attempt, detail);
     }
 
-    /// <summary>A decision has failed. That leaves no cell but the status, since it may repeat for months. Returns the wait for the next.</summary>
+    /// <summary>
+    /// Blocks the run after a failed decision, and returns the delay before the retry. Only the status is written, because the failure may
+    /// repeat for months.
+    /// </summary>
     public TimeSpan Block(WorkflowCells root, int generation, int attempt, TaskFailure why)
     {
         var waitMs = Math.Min(FirstBackoffMs << Math.Clamp(attempt - 1, 0, DoublingsMax), LongestBackoffMs);
@@ -52,7 +56,7 @@ internal sealed class MethodStatuses(ReplicaCall call, RunWriter writes)
         return TimeSpan.FromMilliseconds(waitMs);
     }
 
-    /// <summary>Writes the end that the last decision has.</summary>
+    /// <summary>Writes the outcome that the final decision specifies.</summary>
     public void End(WorkflowCells root, DecisionCommand end)
     {
         var method = root.Method!;
@@ -72,7 +76,7 @@ internal sealed class MethodStatuses(ReplicaCall call, RunWriter writes)
 
     private static int AskingGenerationOf(MethodRun method) => 2 * method.Journal.Rounds;
 
-    // A status is ahead of the journal only after a fork, or where decisions were lost.
+    // The stored status can be ahead of the journal only after a fork, or if decisions were lost.
     private static int Next(WorkflowCells root, int generation) => Math.Max(generation, (root.StatusOf(root.Method!.Task.Index)?.Generation ?? 0) + 1);
 
     private void Write(WorkflowCells root, int generation, TaskState state, int attempt, TaskStatusDetail detail)

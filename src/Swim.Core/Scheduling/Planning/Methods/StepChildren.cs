@@ -11,13 +11,17 @@ using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Planning.Methods;
 
-/// <summary>Keeps the children of a workflow method in step with its firm decisions.</summary>
+/// <summary>
+/// Keeps the child workflows of a workflow method consistent with its committed decisions. Each call that the method makes is a step, which
+/// runs as a child. This class starts the children of open steps, stops those of closed steps, and records which have finished, so that the
+/// method receives their outcomes.
+/// </summary>
 internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda)
 {
     private readonly EffectWriter _facts = new(call, writes);
     private readonly Reopener _reopener = new(call, writes);
 
-    /// <summary>Stops the child of a step that is closed. Returns false while the entry that has started it is on its way.</summary>
+    /// <summary>Stops a child whose step is closed. Returns false while the journal entry that started the child hasn't arrived.</summary>
     public static bool MayPlan(RunWriter writes, WorkflowCells child, WorkflowCells root)
     {
         var isForced = root.IsForced || child.Root!.IsForced;
@@ -28,7 +32,9 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
         return true;
     }
 
-    /// <summary>Starts the children that are missing, and notes which have ended or have to stop, as far as the budget goes.</summary>
+    /// <summary>
+    /// Starts the missing children, and records which children have finished or must stop, as far as the turn's budget allows.
+    /// </summary>
     public CallWork Follow(WorkflowCells root, Journal journal)
     {
         var work = journal.Work ??= new CallWork(journal.Steps.Where(step => MayNeedWork(root, step)));
@@ -70,6 +76,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
             _facts.NoteCall(child);
         }
 
+        // A called workflow is a saga of its own. Its caller receives the outcome only after its compensations have finished.
         if (hasEnded && child is { IsCalledWorkflow: true, Effects: { } book }
             && child.OwnSagas().LastOrDefault(book.IsSettling) is > 0 and var saga)
         {
@@ -90,7 +97,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
         }
     }
 
-    // The generation rises even if nothing can run again. The method is then told the same end as before.
+    // The generation increases even if nothing can run again. The method then receives the same outcome as before.
     private void Reopen(WorkflowCells child)
     {
         var choice = MethodRetry.ChoiceOf(child);

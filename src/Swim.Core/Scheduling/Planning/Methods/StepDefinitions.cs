@@ -6,7 +6,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Methods;
 
-/// <summary>Writes the definitions of the children that calls start. Most calls repeat a few small documents, so it remembers those.</summary>
+/// <summary>
+/// Builds the definitions of the child workflows that a workflow method's calls start. Most calls repeat a few small documents, so those
+/// definitions are cached.
+/// </summary>
 internal sealed class StepDefinitions
 {
     private const int CountMax = 128;
@@ -28,7 +31,7 @@ internal sealed class StepDefinitions
         });
     }
 
-    /// <summary>The <paramref name="body"/> is what the document reads as.</summary>
+    /// <summary>Returns the definition of a call's child. <paramref name="body"/> is the parsed form of the document.</summary>
     public byte[] Of(WorkflowCells run, byte[] document, WorkflowDefinition body)
     {
         var task = run.Method!.Task;

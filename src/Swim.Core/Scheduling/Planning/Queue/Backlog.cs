@@ -7,14 +7,17 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <summary>Counts the tasks of a planner that have not started, ready or not, and refuses submissions while they are too many.</summary>
+/// <summary>
+/// Counts the tasks of this planner's workflows that haven't started, whether or not they are ready, and rejects submissions while there
+/// are too many. It also scans for workflows that this node no longer plans, so that their tasks can be removed from the planner's queues.
+/// </summary>
 internal sealed class Backlog(ReplicaCall call, CellStore store)
 {
     private const double ComeBackSecondsMax = 30;
     private const int LooksPerPlan = 8;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    // The pause between two passes grows with their length, so that they take a fixed share of the time.
+    // The delay between two scans grows with their length, so that they take a fixed share of the time.
     private static readonly TimeSpan PausePerWorkflow = TimeSpan.FromMicroseconds(100);
 
     private readonly PagedSet<Counted> _counts = new();
@@ -28,25 +31,25 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
 
     public NamespaceShares Shares { get; } = new(call, store);
 
-    /// <summary>The answer to a new submission; null while there is room.</summary>
+    /// <summary>The rejection for a new submission, or null while the backlog is below its limit.</summary>
     public Refused? Refusal => Count < call.Settings.BacklogMax ? null : new Refused(RefusalReason.ResourceExhausted, "QUEUE_FULL",
         $"{Count} tasks wait on {call.Placement.NameOf(call.Self)}; its limit is {call.Settings.BacklogMax} (--max-queued). "
         + $"Try again in {ComeBack.TotalSeconds} s, or add slots or workers.")
     { RetryAfter = ComeBack };
 
-    // When there is room again at the recent rate. Where nothing moves, one a second is assumed.
+    // The time until the backlog is below its limit, at the recent start rate. The rate is assumed to be at least one task per second.
     private TimeSpan ComeBack => TimeSpan.FromSeconds(
         Math.Min(ComeBackSecondsMax, Math.Ceiling((Count - call.Settings.BacklogMax + 1) / Math.Max(1, _rate.PerSecond))));
 
-    /// <summary>True while it looks for workflows that this node plans no more.</summary>
+    /// <summary>True while a scan for workflows that this node no longer plans is in progress.</summary>
     public bool IsBehind => _next is not null;
 
-    /// <summary>True for an open workflow that has been planned here.</summary>
+    /// <summary>Returns true for an open workflow that this node has planned.</summary>
     public bool Has(WorkflowId workflow) => _counts.Find(new Counted(workflow)) is not null;
 
     public void EndTurn() => _hasStepped = false;
 
-    /// <summary>The workflow was planned.</summary>
+    /// <summary>Updates the counts after a workflow was planned.</summary>
     public void Follow(WorkflowCells cells, RunState run)
     {
         var (count, hasEnded) = (cells.AwaitsParent ? 0 : CountOf(run), run.Outcome.IsTerminal());
@@ -63,8 +66,8 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
     }
 
     /// <summary>
-    /// Takes out workflows that this node plans no more, and returns their tasks, or null. It looks after a change of members and now and
-    /// then, a step in each turn.
+    /// Removes workflows that this node no longer plans and returns their tasks, or returns null if no scan step is due. A scan starts
+    /// periodically and after a change of members, and takes one step per turn.
     /// </summary>
     public IEnumerable<TaskRef>? TakeGone()
     {
@@ -82,7 +85,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         return gone.SelectMany(TasksOf);
     }
 
-    /// <summary>The same for one workflow.</summary>
+    /// <summary>Removes one workflow, and returns its tasks.</summary>
     public IEnumerable<TaskRef> Take(WorkflowId workflow)
     {
         if (_counts.Find(new Counted(workflow)) is not { } gone) return [];
@@ -93,7 +96,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
     private static IEnumerable<TaskRef> TasksOf(Counted counted) =>
         Enumerable.Range(0, counted.AllTasks).Select(task => new TaskRef(counted.Id, task));
 
-    // A job that is not due yet asks nothing of the workers.
+    // A job that isn't due yet puts no load on the workers, so it doesn't count.
     private static int CountOf(RunState run) => run.Definition.IsDelayed && !run[Jobs.Wait].IsTerminal()
         ? 0
         : run.CountOf(TaskState.Pending) + run.CountOf(TaskState.RetryWait);
@@ -113,7 +116,8 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         Shares.Add(gone.Namespace, -gone.Workflows, -gone.Tasks);
     }
 
-    // One may have ended while this node was not ready to plan. A child of a deleted workflow stays until it is collected.
+    // A workflow may have finished while this node wasn't ready to plan. The child of a deleted workflow stays in the store until it is
+    // garbage-collected.
     private bool IsGone(WorkflowId id) => store.Find(id) is not { IsOpen: true, Root: not null } cells || !call.Plans(cells);
 
     private readonly record struct Counted(WorkflowId Id, string Namespace = "", int Workflows = 0, int Tasks = 0, int AllTasks = 0)

@@ -5,8 +5,9 @@ using Swim.Core.Replication;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>
-/// At most one deadline for each task. Deadlines stand for wall time, so they come nearer when the wall clock jumps forward and the
-/// monotonic clock does not, as after a sleep.
+/// A timer queue with at most one deadline for each task. The planner uses it for retry delays, timeouts and replanning. Deadlines stand
+/// for wall-clock times, so they come closer when the wall clock jumps forward and the monotonic clock doesn't, as after the machine has
+/// slept.
 /// </summary>
 internal sealed class Deadlines(ReplicaCall call)
 {
@@ -19,26 +20,29 @@ internal sealed class Deadlines(ReplicaCall call)
     private long _skippedTicks;
     private (long Ticks, int Count) _dueAtOnce;
 
-    /// <summary>True for deadlines that limit a wait on this node, which a jump must not cut short.</summary>
+    /// <summary>True if the deadlines limit a wait on this node, which a clock jump must not cut short.</summary>
     public bool IgnoresJumps { get; init; }
 
-    /// <summary>When the first is due.</summary>
+    /// <summary>The earliest deadline, or <c>long.MaxValue</c> if there is none.</summary>
     public long NextTicks => First is { } first ? first.Ticks - SkippedTicks() : long.MaxValue;
 
-    /// <summary>All with their times, the earliest first.</summary>
+    /// <summary>All deadlines with their tasks, earliest first.</summary>
     public IEnumerable<(long Ticks, TaskRef Task)> All => (_urgent.Count == 0 ? _usual.AsEnumerable() : _usual.Concat(_urgent).Order())
         .Select(one => (one.Ticks - SkippedTicks(), one.Task));
 
     public int Count => _byTask.Count;
 
-    // A breaker that closes wakes all its tasks at once, which is a burst too.
+    // A circuit breaker that closes wakes all its tasks at once. That is a burst too, so those timers don't count as urgent.
     private bool IsCrowded => _dueAtOnce.Count >= CrowdMin;
 
     private ByTime? FirstUrgent => _urgent.Count > 0 ? _urgent.Min : null;
 
     private ByTime? First => _usual.Count == 0 || FirstUrgent?.CompareTo(_usual.Min) < 0 ? FirstUrgent : _usual.Min;
 
-    /// <summary>What is due at once is urgent, and so is the timer of a critical task. Neither waits behind a burst of other timers.</summary>
+    /// <summary>
+    /// Sets or replaces a task's deadline. A deadline that is due immediately or belongs to a critical task is urgent, and doesn't wait
+    /// behind a burst of other timers.
+    /// </summary>
     public void Add(TaskRef task, TimeSpan after, bool isCritical = false)
     {
         Remove(task);
@@ -54,7 +58,7 @@ internal sealed class Deadlines(ReplicaCall call)
         if (_urgent.Remove(new ByTime(ticks, task)) is null) _usual.Remove(new ByTime(ticks, task));
     }
 
-    /// <summary>Takes out the first task whose time has come; null where there is none.</summary>
+    /// <summary>Removes and returns the first task whose deadline has passed, or returns null if there is none.</summary>
     public TaskRef? TakeDue(bool isUrgentOnly = false)
     {
         if ((isUrgentOnly ? FirstUrgent : First) is not { } first || first.Ticks - SkippedTicks() > call.Now.Ticks) return null;
@@ -62,7 +66,7 @@ internal sealed class Deadlines(ReplicaCall call)
         return first.Task;
     }
 
-    // The sum of all jumps forward. Deadlines are stored with it, so that a jump moves them all at once.
+    // Returns the sum of all forward jumps. Deadlines are stored with this offset added, so that a jump moves them all at once.
     private long SkippedTicks()
     {
         var jumpMs = _jumps.Take(call.Now);

@@ -2,10 +2,13 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <content>A line has a lane for each given priority and fairness key. The oldest of a lane is its first.</content>
+/// <content>
+/// This part has the queue's data structures. A line has one lane for each combination of original priority and fairness key. A lane is
+/// ordered by age, so only its first entry takes part in comparisons and aging.
+/// </content>
 internal sealed partial class FairQueue<TItem, TLine>
 {
-    /// <summary>One thing that waits.</summary>
+    /// <summary>One waiting item.</summary>
     internal sealed class Entry(TItem item, Lane lane, long sinceMs, long number)
     {
         public TItem Item => item;
@@ -15,7 +18,7 @@ internal sealed partial class FairQueue<TItem, TLine>
         public (long SinceMs, long Number) Arrival => (sinceMs, number);
     }
 
-    /// <summary>Those of a line that differ only in when they came.</summary>
+    /// <summary>The items of a line that have the same priority and fairness key, and differ only in their arrival time.</summary>
     internal sealed class Lane(Line line)
     {
         private static readonly Comparer<Entry> ByArrival =
@@ -25,18 +28,18 @@ internal sealed partial class FairQueue<TItem, TLine>
         public SortedSet<Entry> Entries { get; } = new(ByArrival);
         public Entry Head => Entries.Min!;
 
-        /// <summary>That of the latest to enter: its weight counts.</summary>
+        /// <summary>The precedence of the item that entered last. Its weight applies to the whole lane.</summary>
         public Precedence Precedence { get; set; }
 
         public Turns.Share? Share { get; set; }
 
-        /// <summary>By which it is sorted in its line.</summary>
+        /// <summary>The lane's sort key within its line.</summary>
         public QueueOrder Order { get; set; }
 
         public Bid Bid => new(Head.Precedence with { Priority = Order.Priority }, Entries.Count);
     }
 
-    /// <summary>Those that wait for the same. One that became empty is not used again.</summary>
+    /// <summary>The items that wait for the same resource. A line that becomes empty is discarded, and never reused.</summary>
     internal sealed class Line(TLine key, string scope)
     {
         private static readonly Comparer<Lane> ByOrder = Comparer<Lane>.Create(static (one, other) => one.Order.CompareTo(other.Order));
@@ -47,22 +50,26 @@ internal sealed partial class FairQueue<TItem, TLine>
         public string Scope => scope;
         public int Count { get; set; }
 
-        /// <summary>By aged priority, and nearly by turn.</summary>
+        /// <summary>The lanes, ordered by aged priority and approximately by the virtual time of their fairness keys.</summary>
         public IEnumerable<Lane> Lanes => _sorted;
 
-        /// <summary>Null where it has several.</summary>
+        /// <summary>The line's lane if it has exactly one, and otherwise null.</summary>
         public Lane? OnlyLane => _sorted.Count == 1 ? _sorted.Min : null;
 
         public Lane First
         {
             get
             {
-                // Its key may have had turns in other lanes. Those only move it back.
+                // The lane's fairness key may have been served in other lanes, which makes its position stale. That only moves a lane back,
+                // so it is enough to fix the front.
                 while (_sorted.Min is { } lane && lane.Order.Turn != lane.Share!.Turn) Sort(lane, lane.Share);
                 return _sorted.Min!;
             }
         }
 
+        /// <summary>
+        /// Returns the first lane. Among lanes of the same aged priority, the lane with the favored fairness key comes first.
+        /// </summary>
         public (QueueOrder Order, Lane Lane) FirstFavouring(ulong? favoured)
         {
             var lane = First;

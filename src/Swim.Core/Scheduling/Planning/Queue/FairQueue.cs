@@ -3,11 +3,12 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>
-/// Things that wait, in the order of <see cref="QueueOrder"/>. Those that wait for the same stand in one line, so that what cannot be
-/// served holds up only its like. Entering and leaving take logarithmic time.
+/// A priority queue with aging and weighted fairness, ordered by <see cref="QueueOrder"/>. Items that wait for the same resource form a
+/// line, so an item that can't be served blocks only the items that need the same resource. Adding and removing take logarithmic time. The
+/// ready queue and the queues of limits are built on it.
 /// </summary>
-/// <param name="aging">After so long a waiting thing has the next higher priority.</param>
-/// <param name="scopeOf">Lines of one scope share the turns of their fairness keys.</param>
+/// <param name="aging">The waiting time after which an item moves up by one priority.</param>
+/// <param name="scopeOf">Returns a line's scope. The lines of one scope share the fair shares of their fairness keys.</param>
 internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine, string> scopeOf)
     where TItem : notnull
     where TLine : notnull
@@ -21,20 +22,20 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
 
     public int Count => _entries.Count;
 
-    /// <summary>Grows with each change.</summary>
+    /// <summary>A number that increases with each change.</summary>
     public long Version { get; private set; }
 
-    /// <summary>Those in which something waits.</summary>
+    /// <summary>The lines that have at least one waiting item.</summary>
     public Dictionary<TLine, Line>.ValueCollection Lines => _lines.Values;
 
     public IEnumerable<Entry> Entries => _entries.Values;
 
     public Entry? Find(TItem item) => _entries.GetValueOrDefault(item);
 
-    /// <summary>Who is next in that line; null where nobody waits.</summary>
+    /// <summary>Returns the next item of a line, or null if the line is empty.</summary>
     public Entry? FirstOf(TLine line) => _lines.GetValueOrDefault(line)?.First.Head;
 
-    /// <summary>Puts it in line, and out of any other.</summary>
+    /// <summary>Adds an item to a line, and removes it from any other line.</summary>
     public void Enter(TItem item, TLine key, Precedence precedence)
     {
         Leave(item);
@@ -46,7 +47,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
         if (lane.Head == entry) Place(lane);
     }
 
-    /// <summary>Takes it out unserved; nothing where it does not wait.</summary>
+    /// <summary>Removes an item without charging its fairness key. Does nothing if the item isn't waiting.</summary>
     public void Leave(TItem item)
     {
         if (!_entries.Remove(item, out var entry)) return;
@@ -57,14 +58,17 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
         Place(entry.Lane);
     }
 
-    /// <summary>Takes it out, and counts a turn of its key.</summary>
+    /// <summary>Removes an item that has been served, and charges its fairness key.</summary>
     public void Serve(Entry entry)
     {
         entry.Lane.Share!.Charge(entry.Precedence.Weight);
         Leave(entry.Item);
     }
 
-    /// <summary>Who is next of the open lines. Within the highest priority, the <paramref name="favoured"/> key goes first.</summary>
+    /// <summary>
+    /// Returns the first item among the lines that can be served. Within the highest priority, the <paramref name="favoured"/> fairness key
+    /// goes first.
+    /// </summary>
     public Entry? Next(Func<Line, bool> isOpen, ulong? favoured = null)
     {
         (QueueOrder Order, Lane? Lane) next = default;
@@ -77,7 +81,9 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
         return next.Lane?.Head;
     }
 
-    /// <summary>Time has passed. Costs a look at each lane, however many wait in it.</summary>
+    /// <summary>
+    /// Raises the priority of the items that have waited long enough. The cost is one check per lane, however many items it has.
+    /// </summary>
     public void Age(long nowMs)
     {
         if (Math.Abs(nowMs - _nowMs) < AgingPeriodMs) return;
@@ -89,7 +95,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
         }
     }
 
-    /// <summary>Its priority by now.</summary>
+    /// <summary>Returns an item's current priority, including aging.</summary>
     public Priority Aged(Entry entry) => entry.Precedence.AgedAt(_nowMs, aging);
 
     private void Place(Lane lane)

@@ -5,7 +5,10 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <summary>What this planner has of each namespace. Reported for those with limits: soon after a change, and every second.</summary>
+/// <summary>
+/// Counts this planner's open workflows and queued tasks in each namespace. For a namespace with limits, it reports the counts to the node
+/// that enforces those limits, soon after each change and once a second.
+/// </summary>
 internal sealed class NamespaceShares(ReplicaCall call, CellStore store)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -20,7 +23,7 @@ internal sealed class NamespaceShares(ReplicaCall call, CellStore store)
         if (counted is { } id) share.Counted.Add(id);
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Sends the reports that are due.</summary>
     public void Tend()
     {
         foreach (var (name, share) in _shares.Where(one => one.Value.DueTicks <= call.Now.Ticks).ToList())
@@ -32,7 +35,7 @@ internal sealed class NamespaceShares(ReplicaCall call, CellStore store)
         }
     }
 
-    // To several owners, so that the next one knows the count when the first fails.
+    // The report goes to several owners, so that the next one knows the counts if the first fails.
     private void Report(string name, Share share)
     {
         var report = new UsageReport(name, new NamespaceUse(share.Workflows, share.Queued), [.. share.Counted]);

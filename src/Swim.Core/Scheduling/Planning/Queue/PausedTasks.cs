@@ -10,7 +10,7 @@ internal sealed class PausedTasks(TimeSpan aging)
     private readonly FairQueue<TaskRef, string> _tasks = new(aging, static line => line);
     private readonly Queue<string> _releasing = [];
 
-    /// <summary>Without a pause, the task waits only for the next <see cref="Release"/>.</summary>
+    /// <summary>Holds a task until its pause ends. If no pause is given, the task waits only for the next <see cref="Release"/>.</summary>
     public void Hold(TaskTerms terms, PoolPause? pause) =>
         _tasks.Enter(terms.Ref, pause is null ? NoPause : LineOf(pause), terms.Precedence);
 
@@ -18,7 +18,7 @@ internal sealed class PausedTasks(TimeSpan aging)
 
     public void Age(long nowMs) => _tasks.Age(nowMs);
 
-    /// <summary>Starts to release the tasks whose pause is no longer among those given.</summary>
+    /// <summary>Starts to release the tasks whose pause is no longer in the given list.</summary>
     public void Release(IEnumerable<PoolPause> active)
     {
         _releasing.Clear();

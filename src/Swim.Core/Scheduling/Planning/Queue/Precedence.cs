@@ -3,14 +3,14 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <summary>What decides the place of a task in any queue.</summary>
-/// <param name="Priority">How urgent it is.</param>
-/// <param name="SinceMs">Since when it is ready, by the wall clock.</param>
-/// <param name="Key">A hash of its fairness key; 0 for none.</param>
-/// <param name="Weight">That of the key.</param>
+/// <summary>The values that determine a task's position in any queue.</summary>
+/// <param name="Priority">The task's priority.</param>
+/// <param name="SinceMs">The wall-clock time since which the task has been ready.</param>
+/// <param name="Key">A hash of the task's fairness key, or 0 if it has none.</param>
+/// <param name="Weight">The weight of the fairness key.</param>
 public readonly record struct Precedence(Priority Priority, long SinceMs, ulong Key = 0, int Weight = 1)
 {
-    /// <summary>Its priority after waiting: one higher for each <paramref name="aging"/>, up to high.</summary>
+    /// <summary>Returns the priority after waiting. It rises by one level for each <paramref name="aging"/> period, up to high.</summary>
     public Priority AgedAt(long nowMs, TimeSpan aging)
     {
         if (Priority == Priority.Critical) return Priority;
@@ -19,19 +19,25 @@ public readonly record struct Precedence(Priority Priority, long SinceMs, ulong 
     }
 }
 
-/// <summary>So many tasks wait with the same aged priority and fairness key; the time is that of the oldest.</summary>
+/// <summary>
+/// Tells an executor how many of a planner's tasks are waiting with the same aged priority and fairness key. The time is that of the oldest
+/// task. Executors use bids to order the tasks of all planners.
+/// </summary>
 public readonly record struct Bid(Precedence Precedence, int Count)
 {
-    /// <summary>A planner tells an executor its first so many.</summary>
+    /// <summary>The maximum number of bids that a planner sends to an executor.</summary>
     public const int ToldMax = 16;
 }
 
-/// <summary>Who comes first: by priority, then whose turn it is, then who came first. No other place orders waiting tasks.</summary>
+/// <summary>
+/// The sort key for waiting tasks: priority first, then the virtual time of the fairness key (<c>Turn</c>), then arrival. Planners,
+/// executors and limit owners all use this order.
+/// </summary>
 internal readonly record struct QueueOrder(Priority Priority, long Turn, long SinceMs, long Number) : IComparable<QueueOrder>
 {
     public int CompareTo(QueueOrder other) =>
         ((byte)Priority, Turn, SinceMs, Number).CompareTo(((byte)other.Priority, other.Turn, other.SinceMs, other.Number));
 }
 
-/// <summary>A task of a workflow, by its index.</summary>
+/// <summary>Identifies a task by its workflow and its index.</summary>
 internal readonly record struct TaskRef(WorkflowId Workflow, int Task);

@@ -6,7 +6,11 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <summary>The ready tasks of a planner that wait only for a slot; in memory only.</summary>
+/// <summary>
+/// The tasks of a planner that have passed their limits and are waiting only for a slot. Tasks that can use the same slots form one line. A
+/// task isn't bound to a node while it waits: it leaves the queue when a credit (a promised free slot) for its line arrives. The queue is
+/// only in memory.
+/// </summary>
 internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offers)
 {
     private readonly Deadlines _deadlines = new(call) { IgnoresJumps = true };
@@ -14,10 +18,10 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
 
     public SlotQueue Tasks { get; } = new(call.Settings.Aging, static wish => wish.Pool);
 
-    /// <summary>When the first task has waited too long for a slot.</summary>
+    /// <summary>The earliest time at which a task has waited too long for a slot.</summary>
     public long NextTicks => _deadlines.NextTicks;
 
-    /// <summary>Takes in a task; one that waits already keeps its place.</summary>
+    /// <summary>Adds a task. A task that is already queued keeps its position.</summary>
     public void Enter(TaskTerms terms)
     {
         if (Tasks.Find(terms.Ref) is not null) return;
@@ -27,14 +31,17 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
 
     public bool HasWorkerFor(TaskTerms terms) => offers.For(WishOf(terms)).All.Any(static one => one.Offer.Group?.Slots > 0);
 
-    /// <summary>The task waits no more; nothing where it did not.</summary>
+    /// <summary>Removes a task if it is queued.</summary>
     public void Leave(TaskRef task)
     {
         Tasks.Leave(task);
         _deadlines.Remove(task);
     }
 
-    /// <summary>Takes out the first task for which a slot is in hand, or else one that may wait no longer; null for neither.</summary>
+    /// <summary>
+    /// Removes and returns the first task for which there is a credit, or else a task whose wait has timed out. Returns null if there is
+    /// neither.
+    /// </summary>
     public Turn? TakeNext(CreditBook credits)
     {
         if (Tasks.Count == 0) return null;
@@ -47,11 +54,13 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
         return new Turn(task, next?.Line.Key, priority);
     }
 
-    /// <summary>For those that wait: how many for the same pool have a higher priority, or the same and came earlier.</summary>
+    /// <summary>
+    /// Returns, for each given task that is queued, how many tasks of the same pool are ahead of it by priority and arrival.
+    /// </summary>
     public Dictionary<TaskRef, int> AheadOf(IEnumerable<TaskRef> tasks) => tasks.Select(Tasks.Find).OfType<SlotQueue.Entry>()
         .GroupBy(static entry => entry.Line.Scope).SelectMany(pool => AheadOf(pool.Key, [.. pool.OrderBy(OrderOf)])).ToDictionary();
 
-    // Which slots the task may have, as members and workers are now.
+    // Determines which slots the task may use, given the current members and workers.
     private SlotWish WishOf(TaskTerms terms)
     {
         var rule = terms.Task.Scheduling.Placement;
@@ -59,7 +68,8 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
         return terms.Affinity is { } place ? wish with { Home = offers.HomeOf(wish, place), Locality = rule.Locality } : wish;
     }
 
-    // One pass over the queue, however many are asked for.
+    // This takes one pass over the queue, however many tasks are requested. Each queued task is counted in the gap between two requested
+    // ones.
     private IEnumerable<(TaskRef, int)> AheadOf(string pool, List<SlotQueue.Entry> asked)
     {
         var (orders, between) = (asked.ConvertAll(OrderOf), new int[asked.Count + 1]);
@@ -71,6 +81,7 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
 
     private QueueOrder OrderOf(SlotQueue.Entry entry) => new(Tasks.Aged(entry), 0, entry.Arrival.SinceMs, entry.Arrival.Number);
 
+    // A task's home node depends on the members and workers, so tasks may have to change lines when those change.
     private void Rehome()
     {
         _homesVersion = offers.Version;
@@ -84,8 +95,8 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
     }
 }
 
-/// <summary>A task that has left the queue.</summary>
-/// <param name="Task">Which.</param>
-/// <param name="Wish">For which a slot is in hand; null where the task has waited too long for one.</param>
-/// <param name="Priority">Its priority by now.</param>
+/// <summary>A task that has just been taken from the ready queue.</summary>
+/// <param name="Task">The task.</param>
+/// <param name="Wish">The slots for which there is a credit, or null if the task has waited too long for one.</param>
+/// <param name="Priority">The task's current priority, including aging.</param>
 internal sealed record Turn(TaskRef Task, SlotWish? Wish, Priority Priority);

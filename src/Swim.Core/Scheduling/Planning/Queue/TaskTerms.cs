@@ -9,10 +9,13 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <summary>The <see cref="Scheduling"/> of a ready task, with values in the place of the references in its keys.</summary>
+/// <summary>
+/// The <see cref="Scheduling"/> options of a ready task, with the references in their keys replaced by values. The ready queue, the limits
+/// and the circuit breakers use it. If a key can't be resolved, <c>Failure</c> says why.
+/// </summary>
 internal sealed class TaskTerms
 {
-    // Longer keys are cut, and told apart by a hash.
+    // Longer keys are truncated, and get a hash to keep them distinct.
     private const int KeyBytesMax = 256;
     private readonly WorkflowCells _cells;
 
@@ -41,25 +44,25 @@ internal sealed class TaskTerms
     /// <inheritdoc cref="SlotWish.Version"/>
     public int Version => Task.IsReplayed ? _cells.Method!.Journal.Needs : 0;
 
-    /// <summary>The place of its home on the ring; null for a task without one.</summary>
+    /// <summary>The position on the ring that selects the task's home node, or null if the task has no affinity.</summary>
     public ulong? Affinity { get; }
 
-    /// <summary>In the order in which they are taken. It is the same for all tasks, so none wait for each other in a circle.</summary>
+    /// <summary>The limits in the order in which they are acquired. All tasks use the same order, so they can't deadlock.</summary>
     public IReadOnlyList<Limit> Limits { get; }
 
-    /// <summary>Those of its limits that an operator has set. Unlike the others, they can change while the task waits.</summary>
+    /// <summary>The rate limits that an operator has set. Unlike the task's own limits, they can change while the task waits.</summary>
     public Limit[] Throttles { get; }
 
-    /// <summary>Null for none.</summary>
+    /// <summary>The task's circuit breaker, or null if it has none.</summary>
     public BreakerName? Breaker { get; }
 
-    /// <summary>Why a key has no value; null where all have one.</summary>
+    /// <summary>The reason why a key couldn't be resolved, or null if all were.</summary>
     public TaskFailure? Failure { get; private set; }
 
     private static bool IsPlain(IReadOnlyList<Limit> limits) =>
         limits is [] || (limits is [{ Key: var key }] && !ValueTemplate.IsIn(key) && Short(key) == key);
 
-    // Of two that turn out to be the same, the stricter counts.
+    // If two limits resolve to the same key and period, the stricter one applies.
     private IEnumerable<Limit> Ordered(IReadOnlyList<Limit> limits)
     {
         var resolved = limits.Select(limit => limit with { Key = Resolve(limit.Key) });
@@ -67,11 +70,12 @@ internal sealed class TaskTerms
             .ThenBy(static limit => limit.Max).DistinctBy(static limit => (limit.Key, limit.Period));
     }
 
+    // The default category is the host of an HTTP request, or else the tool's prefix, such as its pool.
     private string CategoryOf(BreakerRule rule)
     {
         if (rule.Category.Length > 0) return Resolve(rule.Category);
         var url = Task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost ? ValueTemplate.TextOf(Task.Arguments["url"]) : "";
-        // A host that is made at run time is not looked up: it may be a secret.
+        // A host that is computed at run time isn't resolved, because it may be a secret.
         return url.Split('/', '?', '#') is [_, "", [_, ..] authority, ..] && !authority.Contains('$', StringComparison.Ordinal)
             ? Short(authority[(authority.LastIndexOf('@') + 1)..].ToLowerInvariant())
             : Task.Tool[..Math.Max(0, Task.Tool.IndexOf(':', StringComparison.Ordinal))];
@@ -92,5 +96,5 @@ internal sealed class TaskTerms
         CellPayloads.Clip(key, KeyBytesMax) is var start && start == key ? key : $"{start}#{StableHash.Of(key):x16}";
 }
 
-/// <summary>Names a circuit breaker. The category of its rule has its value.</summary>
+/// <summary>Identifies a circuit breaker. The category in its rule has been resolved.</summary>
 internal sealed record BreakerName(string Namespace, BreakerRule Rule);

@@ -3,15 +3,19 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>
-/// Whose turn it is among fairness keys, by self-clocked fair queueing (Golestani 1994): each turn moves a key back by the inverse of its
-/// weight. A key for which nothing waits is forgotten, so it saves up no turns.
+/// Decides which fairness key is served next, by self-clocked fair queueing (Golestani 1994). Each key has a virtual time, and the key with
+/// the lowest goes first. Serving a key advances its time by the inverse of its weight. A key with nothing waiting is removed, so it can't
+/// save up service.
 /// </summary>
 internal sealed class Turns
 {
     private const long Stride = 1 << 20;
     private readonly Dictionary<(string Scope, Priority Priority), Round> _rounds = [];
 
-    /// <summary>Something waits under that key and priority, until <see cref="Leave"/>. Only keys of one scope compete.</summary>
+    /// <summary>
+    /// Registers that something waits with this key and priority, until <see cref="Leave"/> is called. Only keys with the same scope and
+    /// priority compete.
+    /// </summary>
     public Share Join(string scope, Precedence precedence)
     {
         var name = (scope, precedence.Priority);
@@ -28,7 +32,7 @@ internal sealed class Turns
         if (share.Round.Shares.Count == 0) _rounds.Remove(share.Round.Name);
     }
 
-    /// <summary>The keys that compete.</summary>
+    /// <summary>The fairness keys that compete with each other, and their shared virtual clock.</summary>
     internal sealed class Round((string Scope, Priority Priority) name)
     {
         public (string Scope, Priority Priority) Name => name;
@@ -36,17 +40,17 @@ internal sealed class Turns
         public long Clock { get; set; }
     }
 
-    /// <summary>One of them.</summary>
+    /// <summary>The state of one fairness key in a group.</summary>
     internal sealed class Share(Round round, ulong key)
     {
         public Round Round => round;
         public ulong Key => key;
         public int Users { get; set; }
 
-        /// <summary>The lowest is next. Only grows.</summary>
+        /// <summary>The key's virtual finish time, which only grows. The key with the lowest is served next.</summary>
         public long Turn { get; set; }
 
-        /// <summary>It has had a turn.</summary>
+        /// <summary>Advances the key's virtual time after one of its items was served.</summary>
         public void Charge(int weight)
         {
             round.Clock = Math.Max(round.Clock, Turn);

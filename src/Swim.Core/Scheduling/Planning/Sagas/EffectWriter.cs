@@ -14,8 +14,9 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// Writes the facts of effects into their top-level workflow. Statuses cannot serve: a merge replaces them, and nothing follows a child
-/// that was superseded.
+/// Records the facts from which a saga's pending compensations (undos) are derived. An effect is what a task did under one idempotency key,
+/// and a fact is a cell about it, such as a claim, a success or the outcome of its undo. All facts are written to the top-level workflow.
+/// Task statuses can't be used instead, because a merge replaces them, and nothing tracks a superseded child.
 /// </summary>
 internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 {
@@ -26,12 +27,14 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 
     private static readonly byte[] Null = [.. "null"u8];
 
-    /// <summary>The idempotency key of a claimed attempt. A merge may have changed that of its generation since.</summary>
+    /// <summary>
+    /// Returns the idempotency key with which an attempt was claimed. A merge may have changed its generation's key since then.
+    /// </summary>
     public static ulong KeyOf(WorkflowCells cells, AttemptId attempt) =>
         (cells.Definition!.Tasks[attempt.Task].Compensation is null ? null : cells.Effects?.ClaimOf(attempt)?.Key)
         ?? TaskKeys.Of(cells, attempt.Task, attempt.Generation);
 
-    /// <summary>In the record of every claim.</summary>
+    /// <summary>Records the facts of a claim. It is called for every claim, in the same log record.</summary>
     public void OnClaimed(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given)
     {
         if (cells.IsUndo) Begin(cells);
@@ -41,7 +44,9 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEnd.Awaited : ClaimEnd.Untracked });
     }
 
-    /// <summary>For every end that is reported, even one that counts for nothing else. False where it has to be reported again.</summary>
+    /// <summary>
+    /// Records the facts of a reported outcome, even one that is otherwise ignored. Returns false if the executor must report it again.
+    /// </summary>
     public bool TryNote(WorkflowCells cells, AttemptEnded ended)
     {
         if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) return TryNoteSuccess(cells, ended.Attempt, ended.Outcome.Output);
@@ -49,7 +54,9 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         return !task.HasUndoableAttempts || MayGoOn(task, ended) || TryNoteEnd(cells, ended.Attempt);
     }
 
-    /// <summary>The attempt has no success, and can have no effect from now on. False where that cannot be noted yet.</summary>
+    /// <summary>
+    /// Records that an attempt didn't succeed and can no longer have an effect. Returns false if that can't be recorded yet.
+    /// </summary>
     public bool TryNoteEnd(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
@@ -62,8 +69,8 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     }
 
     /// <summary>
-    /// A workflow that a method has called with an undo is one effect of its caller, once it has succeeded and its step is closed. That holds
-    /// for a late success and for a forked history too, unless its own saga undoes it.
+    /// Records a called workflow that has a compensation as one effect of the calling method, once it has succeeded and its step is closed.
+    /// That also applies to a late success and to a forked history, unless the called workflow's own saga is rolling it back.
     /// </summary>
     public void NoteCall(WorkflowCells called)
     {
@@ -81,7 +88,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         Write(caller.Root!, id, new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0) { SagaChild = caller.SagaChild, Output = output });
     }
 
-    /// <summary>True where the compensation of a task names the task's own output.</summary>
+    /// <summary>Returns true if a task's compensation refers to the task's own output.</summary>
     public static bool ReadsOutput(WorkflowCells cells, TaskDefinition task)
     {
         var (arguments, scheduling) = (task.Compensation!.Tasks[0].Arguments, task.Compensation.Tasks[0].Scheduling);
@@ -90,37 +97,38 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
             .SelectMany(Variables.In).Any(variable => variable.Task == cells.Definition!.WrittenIdOf(task.Index));
     }
 
-    /// <summary>False where that fact is there already.</summary>
+    /// <summary>Writes a fact. Returns false if that fact is already stored.</summary>
     public bool Write(WorkflowCells root, EffectId effect, EffectFact fact)
     {
         var payload = fact.Encode();
 
-        // Undos are ordered by the first success. Under the same key, a second planner's note of it would replace that stamp.
+        // Compensations are ordered by the first success. The key includes the node, because a second planner's record of that success
+        // would otherwise replace its timestamp.
         var hash = fact.Kind == EffectFactKind.Succeeded ? StableHash.Of(payload, call.Self.Value) : StableHash.Of(payload);
         var key = new Subkey(effect.Saga, effect.Key, hash);
         if (root.Find(CellKind.Effect, key) is not null) return false;
         writes.Write(new CellKey(root.Id, CellKind.Effect, key), payload);
-        // The book has read all facts of the effect again.
+        // The write has made the effect table read all facts of this effect again, so that work is charged.
         root.Home!.Budget.Spend((long)(root.Effects?.Find(effect)?.Attempts.Count ?? 0) * CallBudget.OfItem);
         return true;
     }
 
-    /// <summary>From now on the saga is due, whatever any side has found or will find.</summary>
+    /// <summary>Makes a saga's rollback irrevocable, whatever any side of a partition has decided or will decide.</summary>
     public void Begin(WorkflowCells root, ulong saga, StopCause cause)
     {
         if (saga == Saga.Whole) WritePhase(root, cause);
         else writes.Write(new CellKey(root.Id, CellKind.RollbackBegun, new Subkey(saga, (ulong)cause)), CellPayloads.Empty);
     }
 
-    /// <summary>Stops the tasks of a top-level workflow or an element for good.</summary>
+    /// <summary>Permanently stops the tasks of a top-level workflow or a loop element, by moving it to the rollback phase.</summary>
     public void WritePhase(WorkflowCells cells, StopCause cause)
     {
         var entry = new PhaseEntry(cells.Generation, WorkflowPhase.RollingBack, cause);
         writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
-    // A handler that its node has given up may still run. So may a request that a server has not answered itself, also one that a killed
-    // program has sent.
+    // A handler that its node has abandoned may still be running. So may a request that the server hasn't answered itself, including one
+    // sent by a program that was killed.
     private static bool MayGoOn(TaskDefinition task, AttemptEnded ended)
     {
         if (task.Need.IsForWorker && !ended.IsFromWorker) return true;
@@ -131,7 +139,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         return WorkerTool.IsMcp(task.Tool) ? isCutOff || failure.Code == McpTransportError : task.Tool == ToolCatalog.Shell && isCutOff;
     }
 
-    // The end of an attempt makes its undo due once more, which a waiver and at_most_once forbid.
+    // Recording the end of an attempt makes its compensation due again, which a waiver and at_most_once forbid.
     private static bool MayUndoAgain(TaskDefinition task, Effect? effect) => effect is null
         || (effect is { IsDone: false, Standing: not EffectStanding.Waived }
             && !(task.Compensation!.Tasks[0].AtMostOnce && effect.Children.Any()));
@@ -167,8 +175,9 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         return true;
     }
 
-    // A worker can report an attempt that a retry beyond a partition has begun. Under a wrong key its effect would be undone twice, so
-    // this is null while that retry may still arrive. One that was lost with its disk is taken to have kept the key, as retries do.
+    // A worker can report an attempt that was started by a retry on the other side of a partition. Under a wrong key, its effect would be
+    // compensated twice, so this returns null while that retry may still arrive. A retry that was lost with its disk is assumed to have
+    // kept the key, as retries normally do.
     private EffectId? EffectOf(WorkflowCells cells, AttemptId attempt)
     {
         if (cells.Effects!.ClaimOf(attempt) is not null)
@@ -180,11 +189,12 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         return new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, generation));
     }
 
-    // The undo needs the output even where the workflow has used up its share, so only the memory of the node counts.
+    // The compensation needs the output even if the workflow has exhausted its share of memory, so only the node's memory counts.
     private bool HasRoom(WorkflowCells cells, int bytes) =>
         writes.Memory.FailureOf(cells, bytes) is null || writes.Memory.WhyNotGrow(cells.Bucket, bytes) is null;
 
-    // Not when the undo is started: a node that is cut off and has no workers would reverse an order that the others completed.
+    // The rollback becomes irrevocable when its first undo is claimed, not when that undo is created. Otherwise, an isolated node without
+    // workers would reverse an order that the other nodes completed.
     private void Begin(WorkflowCells undo)
     {
         if (undo.Effects!.WhyBegun(undo.SagaId) != StopCause.None) return;

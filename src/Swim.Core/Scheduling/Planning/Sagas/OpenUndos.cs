@@ -5,10 +5,14 @@ using Swim.Core.Runs;
 
 namespace Swim.Core.Planning.Sagas;
 
-/// <summary>Bounds the memory of the undos that this planner has open. Design: docs/internals/execution.md.</summary>
+/// <summary>
+/// Limits the memory of the compensations (undos) that this planner has open. Each runs as a child workflow, and a large rollback could
+/// otherwise start more of them than fit in memory. Design: docs/internals/execution.md.
+/// </summary>
 internal sealed class OpenUndos(ReplicaCall call, CellStore store, MemoryRoom memory)
 {
-    // One rollback whose undos wait for a worker must not hold up all others on a full node.
+    // A workflow's first undo gets a larger allowance, so that one rollback that is waiting for a worker can't block all others on a full
+    // node.
     private const int SharesOfFirstUndos = 4;
 
     private static readonly TimeSpan RecountPeriod = TimeSpan.FromSeconds(2);
@@ -18,7 +22,10 @@ internal sealed class OpenUndos(ReplicaCall call, CellStore store, MemoryRoom me
     private long _bytes;
     private long _recountTicks;
 
-    /// <summary>True where a top-level workflow may start one more. Each has a share of its own until an owner is full.</summary>
+    /// <summary>
+    /// Returns true if a top-level workflow may start another undo. Each workflow has its own share until an owner is full, and all then
+    /// share one.
+    /// </summary>
     public bool HasRoom(WorkflowCells root)
     {
         if (call.Now.Ticks >= _recountTicks) Recount();
@@ -28,7 +35,7 @@ internal sealed class OpenUndos(ReplicaCall call, CellStore store, MemoryRoom me
         return _bytes < (own == 0 ? SharesOfFirstUndos * share : share);
     }
 
-    /// <summary>Counts an undo with what it takes now, or no longer if it has ended.</summary>
+    /// <summary>Counts an undo with its current size, or stops counting it if it has finished.</summary>
     public void Count(WorkflowCells undo)
     {
         Remove(undo.Id);
@@ -37,7 +44,7 @@ internal sealed class OpenUndos(ReplicaCall call, CellStore store, MemoryRoom me
         Add(undo.RootId, undo.HeldBytes);
     }
 
-    // Undos grow with their attempts, and some are deleted or get another planner.
+    // Undos grow with their attempts, and some are deleted or move to another planner.
     private void Recount()
     {
         _recountTicks = call.Now.After(RecountPeriod);

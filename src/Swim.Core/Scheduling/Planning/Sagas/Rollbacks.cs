@@ -11,8 +11,9 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// The planner's part in compensation: stops a saga that has failed, starts the undos whose turn it is, and stops those that are no longer
-/// owed. Design: docs/internals/execution.md.
+/// The part of the planner that rolls back sagas. It stops a saga that has failed, starts its compensations (undos) in reverse order of
+/// their effects, and cancels those that are no longer needed. The pending undos are derived from the facts that <c>EffectWriter</c>
+/// records. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda)
 {
@@ -21,22 +22,24 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     public EffectWriter Facts { get; } = new(call, writes);
 
     /// <summary>
-    /// True where a failure stops the open tasks. Otherwise a parallel branch would ship, or its wait would hold the refund back. The
-    /// elements of a loop with <c>rollback: each</c> go on.
+    /// Returns true if a failure must stop the saga's open tasks. Otherwise, a parallel branch could still ship the order, or its wait
+    /// could delay the refund. The other elements of a loop with <c>rollback: each</c> continue.
     /// </summary>
     public static bool IsDoomed(WorkflowCells cells, RunState run) =>
         run is { Definition.IsInSaga: true, Rules.Main.Failed: > 0 }
         && run.Definition.Template?.Tasks[0].Flow.Body?.Group!.Kind != GroupKind.Saga
         && (run.Definition.Group is null || new ChildEnd(cells).IsDoomed);
 
-    /// <summary>Before the tasks of an element are looked at: once its rollback has begun, that wins even over a success.</summary>
+    /// <summary>
+    /// Stops a loop element whose rollback has begun, even if the element succeeded. Call it before the element's tasks are planned.
+    /// </summary>
     public void Follow(WorkflowCells element)
     {
         if (element.Phase == WorkflowPhase.RollingBack) return;
         if (element.Effects?.WhyBegun(element.SagaId) is { } cause and not StopCause.None) Facts.WritePhase(element, cause);
     }
 
-    /// <summary>Stops an undo that is no longer owed. False while the cells of its workflow are behind.</summary>
+    /// <summary>Stops an undo that is no longer needed. Returns false while some cells of its workflow haven't arrived.</summary>
     public bool MayPlan(WorkflowCells undo)
     {
         if (undo is not { Parent: not null, Root: { } root, Effects: { } book }) return false;
@@ -45,7 +48,8 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         var saga = book.Find(undo.SagaId)!;
         new Verdicts(call, writes, root).TryRenew(saga);
 
-        // One planner has noted the success of a flow, and the next has not seen that and undone its steps.
+        // One planner may have recorded the success of a called flow, while the next planner missed that and rolled back the flow's steps.
+        // The call's own undo is then waived.
         var isUndoneWithin = undo.Parent is { IsCalledWorkflow: true } called && book.WhyBegun(called.SagaId) != StopCause.None;
         if (isUndoneWithin) Facts.Write(root, effect.Id, new UndoFact(EffectFactKind.Waived, effect.Covers, effect.Number));
         var isOwed = effect.Standing == EffectStanding.Owed && !isUndoneWithin && effect.Started.Contains(undo.Id);
@@ -53,7 +57,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         return true;
     }
 
-    /// <summary>An undo or an element has ended.</summary>
+    /// <summary>Handles an undo or a loop element that has finished.</summary>
     public void OnEnded(WorkflowCells child)
     {
         if (child is not { Root: { } root, Effects: { } book }) return;
@@ -64,7 +68,9 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         agenda.Soon(root.Id);
     }
 
-    /// <summary>After the tasks of a top-level workflow were looked at.</summary>
+    /// <summary>
+    /// Processes the sagas and effects that have changed. Call it after the tasks of the top-level workflow were planned.
+    /// </summary>
     public void Plan(WorkflowCells root, EffectBook book)
     {
         var changes = book.Changes;
@@ -106,10 +112,11 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     private static IEnumerable<EffectId> WithUndos(Saga saga) =>
         saga.Effects.Where(static effect => effect.Children.Any()).Select(static effect => effect.Id);
 
-    // One at a time, or each end of an undo would cost a look at all sagas that wait.
+    // Deferred sagas resume one at a time. Otherwise, each finished undo would cause a check of all waiting sagas.
     private bool TryResume(WorkflowCells root, EffectChanges changes) =>
         changes.Deferred.Count > 0 && _undos.Open.HasRoom(root) && TryTake(changes.Deferred, out var saga) && changes.Sagas.Add(saga);
 
+    // Starts the undos of a saga that are next in order. Returns false if it must be retried, because cells or budget are missing.
     private bool TryPlan(WorkflowCells root, EffectBook book, Verdicts verdicts, ulong id)
     {
         if (book.Find(id) is not { } saga) return true;
@@ -117,7 +124,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         if (root.Method is not null && !book.IsSettling(id)) WakeCaller(verdicts.DecidingOf(saga)?.Mailbox, id);
         if (!book.IsDue(saga))
         {
-            // The rollback is called off. An undo that has ended would only ask for this look again.
+            // The rollback has been called off, so its open undos must stop. Planning a finished undo would only trigger this check again.
             foreach (var undo in saga.Started.Where(undo => root.Undo(undo)?.IsOpen == true)) agenda.Soon(undo);
             return true;
         }
@@ -138,7 +145,8 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
             }
 
             if (store.Budget.IsSpent || !TryStart(root, book, effect)) return false;
-            // A false cell stands where the fact of the start belongs.
+            // The start wasn't recorded, because an invalid cell occupies the key of its fact. Without this check, the loop would never
+            // end.
             if (saga.Next == effect) return false;
         }
 
@@ -153,7 +161,8 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         agenda.Soon(caller, method.Task.Index);
     }
 
-    // An undo of which an end was not noted, that is not wanted any more, or that is missing.
+    // Checks the undos of an effect: it records unrecorded outcomes, replans open undos that may no longer be needed, and restarts a
+    // missing one.
     private bool TryFollow(WorkflowCells root, EffectBook book, Effect effect)
     {
         var undos = effect.Children.Select(root.Undo).OfType<WorkflowCells>().Where(undo => Undos.EffectOf(undo) == effect.Id).ToList();

@@ -12,27 +12,27 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// Starts the child that undoes an effect, and notes how it has ended. No limit on the size of a tree refuses it: where memory is short, it
-/// is deleted after its end instead.
+/// Starts the child workflow (an undo) that compensates an effect, and records its outcome as a fact in the top-level workflow. The limits
+/// on the size of a tree never reject an undo. If memory is low, the undo is deleted after it finishes instead.
 /// </summary>
 internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda)
 {
     private const int MessageBytesMax = 1_024;
     private const int ShortMessageBytesMax = 128;
 
-    // About what stays of a deleted undo: the facts of its start and its end, and its tombstone.
+    // The approximate memory that remains of a deleted undo: the facts of its start and its outcome, and its tombstone.
     private const int BytesOfRemains = 1_400;
 
     private readonly EffectWriter _facts = new(call, writes);
 
     public OpenUndos Open { get; } = new(call, store, writes.Memory);
 
-    /// <summary>The effect that an undo is for.</summary>
+    /// <summary>Returns the effect that an undo compensates.</summary>
     public static EffectId EffectOf(WorkflowCells undo) => new(undo.SagaId, undo.Lineage!.Key);
 
     /// <summary>
-    /// The ID is made from the facts, so starting it again writes the same child. False where the task's workflow or output is missing,
-    /// or the end of an undo that was deleted.
+    /// Starts the undo of an effect. Its ID is derived from the facts, so starting it again writes the same child. Returns false if
+    /// something hasn't arrived: the task's workflow or output, or the outcome of an undo that was deleted.
     /// </summary>
     public bool TryStart(WorkflowCells root, Effect effect)
     {
@@ -62,11 +62,11 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         return true;
     }
 
-    /// <summary>Its undo cannot be started.</summary>
+    /// <summary>Records the undo as failed, because the values that it needs never arrived.</summary>
     public void GiveUp(WorkflowCells root, Effect effect) =>
         Note(root, effect.Id, new UndoFact(EffectFactKind.UndoFailed, effect.Covers, effect.Number), FlowCodes.UndoWithoutValues);
 
-    /// <summary>The undo has ended.</summary>
+    /// <summary>Records the outcome of a finished undo.</summary>
     public void NoteEnd(WorkflowCells root, WorkflowCells undo)
     {
         Open.Count(undo);
@@ -78,16 +78,16 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
             _ => EffectFactKind.UndoDropped,
         };
         var failure = kind == EffectFactKind.UndoFailed ? undo.StatusOf(0)!.Detail.Failure : TaskFailure.None;
-        // A limit has cancelled it, and would cancel the next one too.
+        // A concurrency limit has cancelled the undo, and would cancel the next one too, so it counts as failed.
         if (kind == EffectFactKind.UndoDropped && undo.Phase == WorkflowPhase.Active)
             (kind, failure) = (EffectFactKind.UndoFailed, undo.StatusOf(0)?.Detail.Failure ?? FlowCodes.UndoWithoutValues);
         Note(root, EffectOf(undo), new UndoFact(kind, lineage.Covers, lineage.Attempt, undo.Id), failure);
     }
 
-    /// <summary>Deletes an undo whose end is noted, if the rest of the rollback needs its memory.</summary>
+    /// <summary>Deletes an undo whose outcome has been recorded, if the rest of the rollback needs its memory.</summary>
     public void MakeRoom(WorkflowCells root, WorkflowCells undo)
     {
-        // Until the planner has seen its end, it may hold a concurrency key.
+        // Until the planner has processed its outcome, the undo may still hold a concurrency key.
         if (undo.WasSeenOpen || !IsShortOfMemory(root)) return;
         var tree = undo.Tree().Reverse().ToList();
         if (tree.Exists(static cells => cells.IsOpen)) return;

@@ -9,8 +9,9 @@ using Swim.Core.Runs.Sagas;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// Finds whether the elements of one top-level workflow stay or roll back. Two sides of a partition may each have a child for an element:
-/// the one that the top-level workflow follows decides. Good for one look of the planner.
+/// Decides whether each nested saga of a top-level workflow is kept or rolled back. A nested saga, or element, is an element of a loop with
+/// <c>rollback: each</c> or a workflow that a method has called. Both sides of a partition may have started a child for it, and the child
+/// that the top-level workflow follows decides. An instance caches what it reads, so use it for one planning pass only.
 /// </summary>
 internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells root)
 {
@@ -18,13 +19,13 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
     private Dictionary<ulong, WorkflowCells>? _followed;
     private bool _isTreeWhole = true;
 
-    /// <summary>The child that decides an element, of those in which it had effects; null where none of them does.</summary>
+    /// <summary>Returns the followed child among those in which the element had effects, or null if none of them is followed.</summary>
     public WorkflowCells? DecidingOf(Saga saga) => ChildrenOf(saga).FirstOrDefault(static child => child.IsFollowed);
 
     public IEnumerable<WorkflowCells> ChildrenOf(Saga saga) => saga.Children.Select(root.Relative).OfType<WorkflowCells>()
         .Where(child => child.IsElement && child.SagaId == saga.Id && child.RootId == root.Id);
 
-    /// <summary>Writes the verdict where it has changed. False while cells that it needs are on their way.</summary>
+    /// <summary>Stores the saga's verdict if it has changed. Returns false while the cells that it depends on haven't arrived.</summary>
     public bool TryRenew(Saga saga)
     {
         if (saga.Id == Saga.Whole || saga.Children.Count == 0 || _book.WhyBegun(saga.Id) != StopCause.None) return true;
@@ -36,10 +37,10 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
 
     private static SagaVerdict Of(WorkflowCells child) => child.Run!.Outcome switch
     {
-        // The end that a workflow method has received stands, whatever a merge makes of the child.
+        // The outcome that a workflow method has received is final, even if a merge later changes the child.
         _ when child.OwnStep?.State == StepState.Succeeded => SagaVerdict.Kept,
         _ when child.OwnStep?.State == StepState.Failed => SagaVerdict.Due,
-        // One that a completion rule has stopped half way has no failure, and no success either.
+        // An element that a completion rule has stopped halfway has no failure, but isn't a success either.
         WorkflowState.Succeeded when child.Run!.Rules.Elements.All.NotNeeded == 0 => SagaVerdict.Kept,
         var outcome => outcome.IsTerminal() ? SagaVerdict.Due : SagaVerdict.Open,
     };
@@ -53,7 +54,7 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
         return hasSucceeded ? SagaVerdict.Kept : _isTreeWhole || HasWaitedEnough() ? SagaVerdict.Due : null;
     }
 
-    // The retry of a workflow method reaches its children one level at a time. No undo may get there first.
+    // The retry of a workflow method reaches its children one level at a time. No compensation may start before the retry gets there.
     private bool MayBeReopened(WorkflowCells child) => root is { Generation: > 0, Method: not null } && Of(child) == SagaVerdict.Due
         && child.AndAncestors().Any(static one => one.Method?.IsRetryPending == true || one.AwaitsReopening);
 

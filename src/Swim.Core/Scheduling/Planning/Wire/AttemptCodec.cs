@@ -7,7 +7,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Wire;
 
-/// <summary>The bytes of the messages about attempts that run or have ended, and about the workers that hold them.</summary>
+/// <summary>
+/// Serializes the messages about running and finished attempts, and about the workers that run them. Each <c>WireForm</c> has a fixed
+/// number of fields, and <c>Then</c> adds an optional field that is sent only to nodes of the given language level.
+/// </summary>
 internal static class AttemptCodec
 {
     private static readonly WireForm<AttemptOutcome> OutcomeForm = new WireForm<AttemptOutcome>(
@@ -36,7 +39,7 @@ internal static class AttemptCodec
             static (ref to, outcome) => to.Write(outcome.Failure.IsSnooze),
             static (ref from, outcome) => outcome with { Failure = outcome.Failure with { IsSnooze = from.ReadBoolean() } });
 
-    // Without their attempt, which stands before them.
+    // This form omits the attempt ID, which the enclosing message writes first.
     private static readonly WireForm<AttemptNotes> NotesForm = new(
         5,
         static (ref to, notes) =>
@@ -185,7 +188,7 @@ internal static class AttemptCodec
         return end.Outcome.Kind == AttemptOutcomeKind.Stopped ? end with { LostWorker = OldTexts.WorkerIn(end.Outcome.Failure) } : end;
     }
 
-    // What follows both forms of an end.
+    // Adds the optional fields that both message types for an outcome share.
     private static WireForm<AttemptEnded> WithLater(WireForm<AttemptEnded> form) => form.Then(
         LanguageLevel.SkipsFields,
         static end => end.LostWorker.Length > 0,

@@ -7,8 +7,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Wire;
 
 /// <summary>
-/// The bytes of a dispatch. Releases up to 0.3 read no field that they do not know, so what those added stands in envelopes around one
-/// of two plain forms. A new field goes at the end of these two.
+/// Serializes the <c>Dispatch</c> message. Releases up to 0.3 reject any field that they don't know, so the fields that they added are in
+/// envelope messages. The envelopes wrap one of two inner forms: one for built-in tools and one for workers. Add new fields at the end of
+/// those two forms.
 /// </summary>
 internal static class DispatchCodec
 {
@@ -113,7 +114,7 @@ internal static class DispatchCodec
         writer.Write(dispatch.TaskName);
     }
 
-    // Only a worker's handler has a timeout of its own.
+    // A timeout of zero is valid only for a worker's task, because only a handler has a default timeout of its own.
     private static Dispatch Read(ref MessagePackReader reader, long leastTicks)
     {
         var dispatch = new Dispatch(

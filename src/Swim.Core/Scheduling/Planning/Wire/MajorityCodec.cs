@@ -6,7 +6,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Wire;
 
-/// <summary>The bytes of the messages about leases.</summary>
+/// <summary>
+/// Serializes the messages that acquire and renew the leases of attempts with <c>consistency: majority</c>: requests to voters, their
+/// votes, and lease extensions.
+/// </summary>
 internal static class MajorityCodec
 {
     private static readonly WireForm<AskedLease> LeaseForm = new(

@@ -9,7 +9,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Wire;
 
-/// <summary>The bytes of the messages about slots, priorities and limits.</summary>
+/// <summary>
+/// Serializes the messages about slot credits, preemption, and the permits of concurrency and rate limits. A credit message that has only
+/// the first release's fields is sent with its original message type, which older nodes can read.
+/// </summary>
 internal static class SchedulingCodec
 {
     private static readonly WireForm<Bid> BidForm = new(

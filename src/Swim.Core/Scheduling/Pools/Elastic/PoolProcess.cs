@@ -1,44 +1,47 @@
 namespace Swim.Core.Pools.Elastic;
 
-/// <summary>What a host must do with a process of a pool.</summary>
+/// <summary>An action that the host must perform on a worker process of an elastic pool.</summary>
 public enum ProcessAction
 {
-    /// <summary>Start it.</summary>
+    /// <summary>Start the process.</summary>
     Start,
 
-    /// <summary>Give it no more tasks.</summary>
+    /// <summary>Assign no more tasks to the process.</summary>
     Retire,
 
-    /// <summary>Send it SIGTERM.</summary>
+    /// <summary>Send SIGTERM to the process.</summary>
     Terminate,
 
-    /// <summary>Kill it and all that it started.</summary>
+    /// <summary>Kill the process and everything that it started.</summary>
     Kill,
 }
 
-/// <summary>Why a process of a pool has ended.</summary>
+/// <summary>The reason why a worker process of an elastic pool has exited.</summary>
 public enum ExitReason
 {
-    /// <summary>By itself, or it could not be started.</summary>
+    /// <summary>The process exited by itself, or could not be started.</summary>
     Crashed,
 
-    /// <summary>It was not needed.</summary>
+    /// <summary>The pool no longer needed the process.</summary>
     Idle,
 
-    /// <summary>One of its handlers ignored a cancel.</summary>
+    /// <summary>One of the process's handlers ignored a cancellation.</summary>
     Hung,
 
-    /// <summary>It stopped answering pings.</summary>
+    /// <summary>The process stopped answering pings.</summary>
     Silent,
 
-    /// <summary>It did not connect in time.</summary>
+    /// <summary>The process didn't connect in time.</summary>
     NotConnected,
 }
 
-/// <summary>One process of a pool, from its start to its end: when it is asked to stop, and when it is killed.</summary>
+/// <summary>
+/// The lifecycle of one worker process in an elastic pool. It decides when the process is retired, asked to terminate, and killed. All
+/// times are on the clock of its <c>PoolScaler</c>.
+/// </summary>
 internal sealed class PoolProcess(TimeSpan started, TimeSpan startTimeout)
 {
-    // The other attempts of a process with a hung handler have so long to finish.
+    // How long the other attempts of a process with a hung handler may take to finish.
     private static readonly TimeSpan HungGrace = TimeSpan.FromSeconds(30);
 
     private TimeSpan _heard = started;
@@ -49,10 +52,10 @@ internal sealed class PoolProcess(TimeSpan started, TimeSpan startTimeout)
 
     public bool HasConnected { get; private set; }
 
-    /// <summary>Why it must end; null while it is wanted.</summary>
+    /// <summary>The reason why the process must stop, or null while it is wanted.</summary>
     public ExitReason? Verdict { get; private set; }
 
-    // A worker counts as heard for the first part of its lease.
+    // A silent worker still counts as heard for the first part of its lease, so only the rest of the lease is waited for here.
     private TimeSpan Patience => HasConnected ? WorkerTiming.Lease - WorkerTiming.Silence : startTimeout;
 
     public void Observe(TimeSpan now, WorkerLoad load)
@@ -64,7 +67,7 @@ internal sealed class PoolProcess(TimeSpan started, TimeSpan startTimeout)
             (Verdict, _killAt) = (Verdict ?? (HasConnected ? ExitReason.Silent : ExitReason.NotConnected), now);
     }
 
-    /// <summary>It is not needed. It finishes its attempts first, however long they take.</summary>
+    /// <summary>Marks the process as no longer needed. It finishes its attempts first, however long they take.</summary>
     public void Dismiss() => Verdict ??= ExitReason.Idle;
 
     public ProcessAction? NextAction(TimeSpan now)

@@ -3,23 +3,25 @@ using Swim.Core.Pools.Files;
 namespace Swim.Core.Pools.Elastic;
 
 /// <summary>
-/// Decides which processes an elastic pool has: as many as it needed at once within its idle timeout. It counts time in ticks, so a node
-/// that stood still blames no process for that.
+/// Decides how many worker processes an elastic pool runs. The pool keeps as many as it needed at once within its idle timeout, and grows
+/// when tasks are waiting. Time is counted in ticks, so a node that stalled doesn't blame its processes for the silence.
 /// </summary>
 public sealed class PoolScaler(PoolSettings pool)
 {
     /// <summary>The time between two calls of <see cref="Tick"/>.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>From SIGTERM to SIGKILL. More than a .NET worker takes to drain, and less than Docker gives the node.</summary>
+    /// <summary>
+    /// The time between SIGTERM and SIGKILL. It is longer than a .NET worker takes to drain, and shorter than Docker gives the node.
+    /// </summary>
     public static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(9);
 
-    // A shorter backlog is gone before a process has started.
+    // A backlog that lasts fewer ticks would be gone before a new process has started.
     private const int BacklogTicksMin = 3;
 
     private readonly SortedDictionary<int, PoolProcess> _processes = [];
 
-    // By number of processes: until when so many are kept.
+    // The index is a number of processes, and the value is the time until which that many are kept.
     private readonly TimeSpan[] _keptUntil = new TimeSpan[pool.Max + 1];
     private readonly RestartPause _pause = new();
     private TimeSpan _now;
@@ -29,9 +31,11 @@ public sealed class PoolScaler(PoolSettings pool)
 
     private IEnumerable<PoolProcess> Wanted => _processes.Values.Where(static process => process.Verdict is null);
 
-    /// <summary>What to do now, with which process. Numbers are never used again.</summary>
-    /// <param name="loadOf">How each process is doing.</param>
-    /// <param name="takesTasks">False while the node is drained, or has not joined: the pool is then empty.</param>
+    /// <summary>
+    /// Advances the time by one period, and returns the actions that the host must perform. Process numbers are never reused.
+    /// </summary>
+    /// <param name="loadOf">Returns the health and load of the process with the given number.</param>
+    /// <param name="takesTasks">False while the node is drained or hasn't joined a cluster. The pool then shrinks to zero.</param>
     public IReadOnlyList<(int Process, ProcessAction Action)> Tick(Func<int, WorkerLoad> loadOf, bool takesTasks)
     {
         _now += Period;
@@ -42,17 +46,17 @@ public sealed class PoolScaler(PoolSettings pool)
         return [.. Stops(), .. GrowTo(size)];
     }
 
-    /// <summary>A process has ended, or could not be started.</summary>
+    /// <summary>Records that a process has exited or could not be started, and returns the reason.</summary>
     public ExitReason OnExit(int number)
     {
         var process = _processes[number];
         _processes.Remove(number);
-        // Those that fail together count once.
+        // Processes that fail together lengthen the restart delay only once.
         if (process.Verdict != ExitReason.Idle && _now >= _nextStart) _nextStart = _now + _pause.Next(process.HasConnected);
         return process.Verdict ?? ExitReason.Crashed;
     }
 
-    // It doubles at most: the tasks may be short, and other nodes see the same backlog.
+    // The pool at most doubles in one step, because the tasks may be short, and other nodes see the same backlog.
     private int Needed()
     {
         var loads = Wanted.Select(static process => process.Load).Where(static load => load.IsHeard).ToList();
@@ -62,7 +66,7 @@ public sealed class PoolScaler(PoolSettings pool)
         return (int)Math.Ceiling(Math.Round(loads.Sum(static load => load.Usage) + more, 6));
     }
 
-    // One that is still starting takes nobody's place.
+    // A process that is still starting doesn't count, so it never displaces a connected one.
     private void ShrinkTo(int size)
     {
         var busiestFirst = Wanted.Where(process => size == 0 || process.Load.IsHeard).OrderByDescending(static one => one.Load.Usage);

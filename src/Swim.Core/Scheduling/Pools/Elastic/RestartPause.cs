@@ -1,6 +1,8 @@
 namespace Swim.Core.Pools.Elastic;
 
-/// <summary>How long to wait before a program that failed is started again. The pause doubles with each failure in a row.</summary>
+/// <summary>
+/// The exponential backoff before a program that failed is started again. The delay doubles with each consecutive failure.
+/// </summary>
 public sealed class RestartPause
 {
     private static readonly TimeSpan First = TimeSpan.FromMilliseconds(200);
@@ -9,8 +11,8 @@ public sealed class RestartPause
     private TimeSpan _next = First;
 
     /// <summary>
-    /// The pause after one more failure. A program that <paramref name="hadConnected"/> begins a new row: a task may have crashed it, and
-    /// other tasks must not wait for that.
+    /// Returns the delay after another failure. If <paramref name="hadConnected"/> is true, the backoff starts over, because a task may
+    /// have crashed the program, and other tasks must not wait for that.
     /// </summary>
     public TimeSpan Next(bool hadConnected)
     {

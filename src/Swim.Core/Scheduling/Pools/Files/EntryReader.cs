@@ -4,12 +4,15 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Pools.Files;
 
-/// <summary>Reads what the files of pools and of MCP servers have in common. No message shows a value: it may be a secret.</summary>
-/// <param name="context">Gets all faults.</param>
-/// <param name="textOf">Gives the text that a string stands for.</param>
+/// <summary>
+/// Reads the fields that the configuration files for elastic pools and for MCP servers have in common, such as a program's command and
+/// environment. Error messages never show a value, because it may be a secret.
+/// </summary>
+/// <param name="context">Collects the errors.</param>
+/// <param name="textOf">Returns the value of a string node, for example with variables expanded.</param>
 internal sealed class EntryReader(ReadingContext context, Func<PlacedNode, string> textOf)
 {
-    /// <summary>The members of an object; none where it is left out.</summary>
+    /// <summary>Returns the members of an object field, or none if the field is missing.</summary>
     public IEnumerable<(string Name, PlacedNode Key, PlacedNode Value)> Members(ObjectFields fields, string name)
     {
         if (!fields.TryGet(name, out var field)) return [];
@@ -32,7 +35,7 @@ internal sealed class EntryReader(ReadingContext context, Func<PlacedNode, strin
 
     public string? Text(ObjectFields fields, string name) => fields.TryGet(name, out var field) ? Text(field) : null;
 
-    /// <summary>A list, or one text as a list of one; null where it is left out.</summary>
+    /// <summary>Reads a list of strings, or a single string as a list of one. Returns null if the field is missing.</summary>
     public List<string>? Texts(ObjectFields fields, string name)
     {
         if (!fields.TryGet(name, out var field)) return null;

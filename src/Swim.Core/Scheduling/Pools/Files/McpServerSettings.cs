@@ -3,29 +3,29 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Pools.Files;
 
-/// <summary>An MCP server whose tools a node offers as tasks. It has either a program or a URL.</summary>
-/// <param name="Name">Its key in the file.</param>
-/// <param name="Slots">Calls at once.</param>
+/// <summary>The settings of an MCP server whose tools a node offers as tasks. A server has either a program or a URL.</summary>
+/// <param name="Name">The server's key in the configuration file.</param>
+/// <param name="Slots">The number of calls that may run at once.</param>
 public sealed record McpServerSettings(string Name, int Slots)
 {
-    /// <summary>The pool that it serves.</summary>
+    /// <summary>The name of the pool that the server serves.</summary>
     public string Pool => WorkerTool.McpPrefix + Name;
 
-    /// <summary>Speaks MCP on its standard input and output.</summary>
+    /// <summary>The program that speaks MCP on its standard input and output, or null if the server has a URL.</summary>
     public ProgramSettings? Program { get; init; }
 
-    /// <summary>Speaks MCP over HTTP.</summary>
+    /// <summary>The server's HTTP endpoint, or null if the server is a program.</summary>
     public Uri? Url { get; init; }
 
-    /// <summary>Sent with each HTTP request.</summary>
+    /// <summary>The headers that are sent with each HTTP request.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>The only tools to offer; null for all.</summary>
+    /// <summary>The only tools to offer, or null to offer all.</summary>
     public IReadOnlyList<string>? Included { get; init; }
 
-    /// <summary>Tools not to offer.</summary>
+    /// <summary>The tools that must not be offered.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
-    /// <summary>True where the operator lets workflows call the tool.</summary>
+    /// <summary>Returns true if the operator allows workflows to call the tool.</summary>
     public bool Allows(string tool) => Included?.Contains(tool) != false && !Excluded.Contains(tool);
 }

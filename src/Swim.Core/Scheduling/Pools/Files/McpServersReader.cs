@@ -5,7 +5,10 @@ using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Pools.Files;
 
-/// <summary>Reads a file with <c>mcpServers</c>. Other MCP clients read the same file, so unknown fields are ignored.</summary>
+/// <summary>
+/// Reads a configuration file with an <c>mcpServers</c> object into the settings of a node's MCP servers. Other MCP clients read the same
+/// file, so unknown fields are ignored.
+/// </summary>
 public sealed partial class McpServersReader
 {
     private const int SlotsDefault = 8;
@@ -22,9 +25,9 @@ public sealed partial class McpServersReader
 
     private McpServersReader(Func<string, string?> variables) => (_variables, _entries) = (variables, new EntryReader(_context, Expand));
 
-    /// <summary>The servers that are not disabled, which are of no use if there are errors.</summary>
+    /// <summary>Returns the servers that aren't disabled, and the errors. If there are errors, the servers must not be used.</summary>
     /// <param name="root">The file's content.</param>
-    /// <param name="variables">What <c>${NAME}</c> stands for; null where it is not set.</param>
+    /// <param name="variables">Returns the value of the variable in <c>${NAME}</c>, or null if it isn't set.</param>
     public static (IReadOnlyList<McpServerSettings> Servers, IReadOnlyList<DocumentError> Errors) Read(
         DocumentNode root, Func<string, string?> variables)
     {
@@ -73,7 +76,7 @@ public sealed partial class McpServersReader
         return null;
     }
 
-    // A token that came from a file often ends with a line break.
+    // Values are trimmed, because a token that came from a file often ends with a line break.
     private Dictionary<string, string> ReadHeaders(ObjectFields fields)
     {
         var headers = _entries.Pairs(fields, "headers").ToDictionary(static header => header.Key, static header => header.Value.Trim());

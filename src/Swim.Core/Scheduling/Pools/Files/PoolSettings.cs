@@ -1,19 +1,19 @@
 namespace Swim.Core.Pools.Files;
 
-/// <summary>An elastic pool: worker processes that a node starts and stops.</summary>
-/// <param name="Name">For logs, metrics and worker IDs. Which tasks they run, the workers say themselves.</param>
-/// <param name="Program">The worker.</param>
+/// <summary>The settings of an elastic pool, which consists of worker processes that a node starts and stops as the load changes.</summary>
+/// <param name="Name">The name for logs, metrics and worker IDs. The workers themselves declare which tasks they run.</param>
+/// <param name="Program">The worker's program.</param>
 public sealed record PoolSettings(string Name, ProgramSettings Program)
 {
-    /// <summary>Processes that always run; at least 1.</summary>
+    /// <summary>The number of processes that always run. It is at least 1.</summary>
     public int Min { get; init; } = 1;
 
-    /// <summary>Most processes at once, those that are stopping included.</summary>
+    /// <summary>The maximum number of processes, including those that are stopping.</summary>
     public int Max { get; init; } = 1;
 
-    /// <summary>A process is stopped when the pool has not needed it for so long.</summary>
+    /// <summary>A process is stopped when the pool hasn't needed it for this long.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>A new process has so long to connect.</summary>
+    /// <summary>How long a new process may take to connect.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromMinutes(1);
 }

@@ -4,7 +4,9 @@ using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Pools.Files;
 
-/// <summary>Reads the file of a node's elastic pools.</summary>
+/// <summary>
+/// Reads the configuration file that defines a node's elastic pools, which are worker processes that the node starts and stops.
+/// </summary>
 public sealed class PoolsReader
 {
     private const int ProcessesMax = 1_000;
@@ -15,7 +17,7 @@ public sealed class PoolsReader
 
     private PoolsReader() => _entries = new EntryReader(_context, static place => place.Node.Value);
 
-    /// <summary>The pools, which are of no use if there are errors.</summary>
+    /// <summary>Returns the pools and the errors. If there are errors, the pools must not be used.</summary>
     public static (IReadOnlyList<PoolSettings> Pools, IReadOnlyList<DocumentError> Errors) Read(DocumentNode root)
     {
         var reader = new PoolsReader();
@@ -45,7 +47,7 @@ public sealed class PoolsReader
         };
     }
 
-    // A bare number could mean seconds or milliseconds.
+    // A unit is required, because a bare number could mean seconds or milliseconds.
     private TimeSpan? ReadTime(ObjectFields fields, string name)
     {
         if (!fields.TryGet(name, out var field)) return null;

@@ -1,7 +1,7 @@
 namespace Swim.Core.Pools.Files;
 
-/// <summary>A program that a node starts.</summary>
-/// <param name="Argv">Its name or path, and its arguments.</param>
-/// <param name="Variables">Added to its environment.</param>
-/// <param name="Folder">Where it runs, relative to the file that names it.</param>
+/// <summary>The settings of a program that a node starts, such as a worker or an MCP server.</summary>
+/// <param name="Argv">The program's name or path, followed by its arguments.</param>
+/// <param name="Variables">The variables that are added to the program's environment.</param>
+/// <param name="Folder">The working directory, relative to the configuration file.</param>
 public sealed record ProgramSettings(IReadOnlyList<string> Argv, IReadOnlyDictionary<string, string> Variables, string Folder);
