@@ -6,119 +6,123 @@ using Swim.Simulation.Workers;
 
 namespace Swim.Simulation;
 
-/// <summary>Somebody who looks on and must not change anything: a checker of what happens on the way. Each looks at what it needs.</summary>
+/// <summary>
+/// Receives notifications about the events in a simulated cluster, typically to check a guarantee during a run. An observer must not change
+/// the cluster. All methods have default implementations, so an observer implements only those that it needs. Nodes are identified by their
+/// index.
+/// </summary>
 internal interface IObserver
 {
-    /// <summary>A client sends a command.</summary>
+    /// <summary>Called when a client sends a command.</summary>
     void OnAsked(Command command)
     {
     }
 
-    /// <summary>A client gets the answer to the command that it sent at that time.</summary>
+    /// <summary>Called when a client receives the reply to a command that it sent at the given time.</summary>
     void OnAnswered(Command command, TimeSpan askedAt, Reply reply)
     {
     }
 
-    /// <summary>A node begins an attempt.</summary>
+    /// <summary>Called when a node starts an attempt of a built-in tool.</summary>
     void OnTaskStarted(int node, StartTask task)
     {
     }
 
-    /// <summary>An attempt ended on a node.</summary>
+    /// <summary>Called when an attempt of a built-in tool has finished.</summary>
     void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome)
     {
     }
 
-    /// <summary>A node sends a frame to another.</summary>
+    /// <summary>Called when a node sends a message to another node.</summary>
     void OnSent(int from, int to, PeerMessage message)
     {
     }
 
-    /// <summary>A node's life begins; its log gave the records up to <paramref name="position"/>.</summary>
+    /// <summary>Called when a node's process starts, after it has recovered its log up to <paramref name="position"/>.</summary>
     void OnRecovered(int node, long position)
     {
     }
 
-    /// <summary>A node has replayed its log into <paramref name="kernel"/>, which has not started yet.</summary>
+    /// <summary>Called after a node has replayed its log into <paramref name="kernel"/>, which hasn't started yet.</summary>
     void OnLogOpened(int node, StateKernel kernel)
     {
     }
 
-    /// <summary>A node's process is about to end. Its memory and disk are still intact.</summary>
+    /// <summary>Called just before a node's process ends. Its memory and disk are still intact.</summary>
     void OnCrashing(int node)
     {
     }
 
-    /// <summary>What lies on a node's disk, which is down, has changed by itself.</summary>
+    /// <summary>Called when data on a stopped node's disk is corrupted.</summary>
     void OnDecayed(int node)
     {
     }
 
-    /// <summary>Some of a node's history files were damaged.</summary>
+    /// <summary>Called when some of a node's history files were damaged.</summary>
     void OnHistoryDamaged(int node) => OnDecayed(node);
 
-    /// <summary>An operator has replaced the future timestamps on a node's disk. The node is down.</summary>
+    /// <summary>Called after an operator has replaced the future timestamps on a stopped node's disk.</summary>
     void OnRestamped(int node)
     {
     }
 
-    /// <summary>A worker begins an attempt.</summary>
+    /// <summary>Called when a worker starts an attempt.</summary>
     void OnAssigned(SimAttempt attempt)
     {
     }
 
-    /// <summary>An attempt ended in its worker.</summary>
+    /// <summary>Called when an attempt has finished in its worker.</summary>
     void OnFinished(SimAttempt attempt)
     {
     }
 
-    /// <summary>A worker is told to forget an attempt.</summary>
+    /// <summary>Called when a worker is told to discard an attempt.</summary>
     void OnReleased(SimAttempt attempt)
     {
     }
 
-    /// <summary>A node puts its log aside, since it was removed, and begins with an empty one.</summary>
+    /// <summary>Called when a node that was removed from the cluster quarantines its log, and starts with an empty one.</summary>
     void OnBeganAnew(int node)
     {
     }
 
-    /// <summary>A node has decided to write a cell, and does not hold it yet.</summary>
+    /// <summary>Called when a node is about to write a cell, before it stores the cell.</summary>
     void OnWriting(int node, Cell cell, Now now)
     {
     }
 
-    /// <summary>A node hands a record to its log.</summary>
+    /// <summary>Called when a node passes a record to its log writer.</summary>
     void OnAppended(int node, ReadOnlyMemory<byte> record)
     {
     }
 
-    /// <summary>The next so many records of a node's log are on its disk now.</summary>
+    /// <summary>Called when the given number of further log records have reached a node's disk.</summary>
     void OnSynced(int node, long records)
     {
     }
 
-    /// <summary>A node is told that its log is durable up to <paramref name="position"/>.</summary>
+    /// <summary>Called when a node's core is told that its log is durable up to <paramref name="position"/>.</summary>
     void OnDurable(int node, long position)
     {
     }
 
-    /// <summary>A copy is made of what is durable on a node's disk.</summary>
+    /// <summary>Called when a copy is made of the durable contents of a node's disk.</summary>
     void OnBackup(int node)
     {
     }
 
-    /// <summary>A node, which is down, has another disk: an empty one, or one with what the last backup found.</summary>
+    /// <summary>Called when a stopped node's disk is replaced, either with an empty one or with its last backup.</summary>
     void OnDiskSetBack(int node, bool toBackup)
     {
     }
 }
 
-/// <summary>All that look on, in the order in which they came.</summary>
+/// <summary>Forwards each notification to all registered observers, in the order in which they were added.</summary>
 internal sealed class Observers : IObserver
 {
     private readonly List<IObserver> _all = [];
 
-    /// <summary>One more looks on.</summary>
+    /// <summary>Registers an observer.</summary>
     public void Add(IObserver observer) => _all.Add(observer);
 
     /// <inheritdoc/>
@@ -178,7 +182,7 @@ internal sealed class Observers : IObserver
     /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup) => _all.ForEach(observer => observer.OnDiskSetBack(node, toBackup));
 
-    /// <summary>The first observer of that type.</summary>
+    /// <summary>Returns the first observer of the given type.</summary>
     public T First<T>() => _all.OfType<T>().First();
 
     /// <inheritdoc/>

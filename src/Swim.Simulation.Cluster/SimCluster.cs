@@ -6,14 +6,16 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation;
 
 /// <summary>
-/// A cluster of whole nodes on virtual time, from one seed: the same seed gives the same run, event for event, in every process.
-/// Single-threaded; several clusters may run on several threads, since they share nothing.
+/// A simulated cluster, whose nodes run the production core with a virtual clock, network and disks. The same seed produces the same run,
+/// event for event, in every process. A cluster is single-threaded, but separate clusters share nothing and can run in parallel.
 /// </summary>
 public class SimCluster
 {
     private readonly SimNode[] _nodes;
 
-    /// <summary>Machines of which none runs yet. The network and the nodes draw their luck from <paramref name="chance"/>.</summary>
+    /// <summary>
+    /// Creates the machines without starting them. The network and the nodes derive their random numbers from <paramref name="chance"/>.
+    /// </summary>
     internal SimCluster(ulong seed, ulong chance, IReadOnlyList<NodeSetup> setups)
     {
         Seed = seed;
@@ -23,46 +25,48 @@ public class SimCluster
         foreach (var node in _nodes) node.Connect(World);
     }
 
-    /// <summary>What everything random comes from.</summary>
+    /// <summary>The seed from which the run's random choices are derived.</summary>
     public ulong Seed { get; }
 
     /// <summary>The machines, by index.</summary>
     public IReadOnlyList<SimNode> Nodes => _nodes;
 
-    /// <summary>Those whose process runs.</summary>
+    /// <summary>The machines whose process is running.</summary>
     public IEnumerable<SimNode> UpNodes => _nodes.Where(node => node.IsUp);
 
-    /// <summary>What joins them.</summary>
+    /// <summary>The network between the machines.</summary>
     public SimNetwork Network { get; }
 
-    /// <summary>Virtual time and the trace.</summary>
+    /// <summary>The event queue, the virtual time and the trace.</summary>
     public Timeline Timeline { get; } = new();
 
-    /// <summary>Virtual time since the start.</summary>
+    /// <summary>The virtual time since the start of the run.</summary>
     public TimeSpan Elapsed => new(Timeline.Ticks);
 
-    /// <summary>What the nodes reported.</summary>
+    /// <summary>The counts of the notices that the nodes have reported.</summary>
     public NoticeCounts Notices => World.Notices;
 
-    /// <summary>The true time, in milliseconds since 1970.</summary>
+    /// <summary>The time that a correct clock would show, in Unix milliseconds.</summary>
     internal long TrueMs => MachineClock.TrueMs(Timeline.Ticks + Stepped.Ticks);
 
-    /// <summary>How far the true time has stepped forward.</summary>
+    /// <summary>The total amount by which <c>StepClocks</c> has moved the correct time forward.</summary>
     internal TimeSpan Stepped { get; private set; }
 
     internal SimWorld World { get; }
 
-    /// <summary>A random source of its own for each <paramref name="purpose"/>: drawing from one does not shift another.</summary>
+    /// <summary>
+    /// Creates a separate random number generator for a <paramref name="purpose"/>, so that using one generator doesn't affect the others.
+    /// </summary>
     public Prng Draw(string purpose) => new(StableHash.Of(purpose, Seed));
 
     /// <summary>Starts a node after <paramref name="delay"/>.</summary>
     public void StartNode(int index, TimeSpan delay) => Post(EventKind.Start, index, delay, _nodes[index].Start);
 
-    /// <summary>Lets something from outside the cluster happen after <paramref name="delay"/>.</summary>
+    /// <summary>Schedules an external event, such as a fault, after <paramref name="delay"/>.</summary>
     internal void Post(EventKind kind, int node, TimeSpan delay, Action happen) =>
         Timeline.After(delay, new SimEvent(kind, node, null, default, happen));
 
-    /// <summary>The true time steps forward, and all wall clocks with it.</summary>
+    /// <summary>Moves the correct time forward, together with the wall clocks of all nodes.</summary>
     internal void StepClocks(TimeSpan by)
     {
         Stepped += by;

@@ -5,53 +5,62 @@ using Swim.Core.Storage;
 
 namespace Swim.Simulation;
 
-/// <summary>Lets days pass at once: says how far a cluster has nothing to do, and suspends all its nodes for that long.</summary>
+/// <summary>
+/// Lets a test skip days of virtual time at once. It reports how long a simulated cluster has nothing to do, and skips that time by
+/// suspending all nodes, so that their periodic timers don't have to be simulated.
+/// </summary>
 internal sealed class TimeJumps
 {
     private readonly SimCluster _cluster;
 
-    /// <summary>Before any node starts. From then on they have these <paramref name="settings"/>, and logs of the usual size.</summary>
+    /// <summary>
+    /// Creates an instance, which must happen before any node starts. The nodes then use these <paramref name="settings"/>, and larger log
+    /// files than in the simulator.
+    /// </summary>
     public TimeJumps(SimCluster cluster, Func<ReplicaSettings, ReplicaSettings> settings)
     {
         _cluster = cluster;
-        // Nobody sets these clocks, so a planner may sleep until a wait is over.
+        // These clocks are never set, so a planner can sleep until a wait ends without rechecking the time.
         cluster.World.Settings = drawn => settings(drawn) with { SleepMax = TimeSpan.FromDays(36_500) };
         cluster.World.LogSizes = new CellLogOptions { SegmentBytes = 256 << 10, CheckpointBytes = 4 << 20 };
     }
 
-    /// <summary>True while a task waits for a limit or a slot, or runs.</summary>
+    /// <summary>True while a task is running, or is waiting for a limit or a slot.</summary>
     public bool HasOpenTasks => _cluster.UpNodes.Any(static node => node.Replica!.Outlook.HasOpenTasks);
 
-    /// <summary>The same without the tasks whose handler is missing.</summary>
+    /// <summary>The same as <c>HasOpenTasks</c>, but ignores tasks whose handler no worker has.</summary>
     public bool HasLiveTasks => _cluster.UpNodes.Any(static node => node.Replica!.Outlook.HasLiveTasks);
 
-    /// <summary>Until time alone moves a task or a schedule; null if it never does.</summary>
+    /// <summary>The time until a deadline lets a task or schedule make progress, or null if there is none.</summary>
     public TimeSpan? UntilDeadline => _cluster.UpNodes.Select(static node => node.Replica!.Outlook.UntilDeadline(node.Process!.Now))
         .Concat(_cluster.UpNodes.Select(static node => node.Process!.State.UntilTaskEnd)).Min();
 
-    /// <summary>Until the next tick of a schedule; null if there is none.</summary>
+    /// <summary>The time until the next occurrence of a schedule, or null if there is none.</summary>
     public TimeSpan? UntilTick => _cluster.UpNodes.Min(static node => node.Replica!.Outlook.UntilTick(node.Process!.Now));
 
-    /// <summary>True where the command changes nothing.</summary>
+    /// <summary>Returns true if the command changes nothing.</summary>
     public static bool IsRead(Command command) => command.IsRead;
 
-    /// <summary>Until the first delay, timeout or pause of a breaker that ends after that time; null if there is none.</summary>
+    /// <summary>
+    /// Returns the time until the first delay, timeout or circuit breaker pause that ends later than <c>after</c> from now, or null if
+    /// there is none.
+    /// </summary>
     public TimeSpan? UntilTimer(TimeSpan after) => _cluster.UpNodes.Min(node => node.Replica!.Outlook.UntilTimer(node.Process!.Now, after));
 
-    /// <summary>True if the workflow has a task that is ready, runs, or is retried within that time.</summary>
+    /// <summary>Returns true if the workflow has a task that is ready, running, or due for a retry within the given time.</summary>
     public bool IsAtWork(WorkflowId workflow, TimeSpan time) =>
         _cluster.UpNodes.Any(node => node.Replica!.Outlook.IsAtWork(workflow, node.Process!.Now, time));
 
     public bool HasRetryWithin(TimeSpan time) =>
         _cluster.UpNodes.Any(node => node.Replica!.Outlook.HasRetryWithin(node.Process!.Now, time));
 
-    /// <summary>True: many jumps follow, and deleting what has expired may wait for some of them.</summary>
+    /// <summary>Tells the nodes whether many skips will follow. If so, they delete expired workflows less often.</summary>
     public void ExpectJumps(bool areMany)
     {
         foreach (var node in _cluster.UpNodes) node.Replica!.Outlook.ExpectJumps(areMany);
     }
 
-    /// <summary>Nothing happens on any node for so long. They notice it as they would after SIGSTOP.</summary>
+    /// <summary>Suspends all nodes for the given time, and advances the clock. To the nodes, this looks like SIGSTOP.</summary>
     public void Skip(TimeSpan time)
     {
         Invariant.Holds(time > TimeSpan.Zero, "time goes forward");

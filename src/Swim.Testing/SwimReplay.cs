@@ -27,7 +27,7 @@ public sealed class SwimReplay
 
     private const int ProblemsPerRunMax = 20;
 
-    // The longest journal fits, even if each of its characters is escaped.
+    // This limit fits the longest journal, even if each of its characters is escaped.
     private const long FileBytesMax = 1_000 << 20;
 
     private readonly ServiceCollection _services = [];
@@ -138,7 +138,7 @@ public sealed class SwimReplay
         var program = _services.BuildServiceProvider();
         await using var closing = program.ConfigureAwait(false);
         var handlers = program.GetRequiredService<HandlerTable>();
-        // A run may be replayed several times to find its path. The last replay is the one that fits.
+        // A run may be replayed several times to find its path. Only the last replay matches the run, so only its trace is kept.
         var trace = new ReplayTrace();
         handlers.InspectOnly(_services, () => trace = new ReplayTrace());
         await handlers.CheckAsync().ConfigureAwait(false);
@@ -150,7 +150,7 @@ public sealed class SwimReplay
         var runs = 0;
         await foreach (var journal in journals.ConfigureAwait(false))
         {
-            // A run stays open after its method has ended, while its steps stop and its compensations run.
+            // A run stays unfinished after its method has returned, while its steps stop and its compensations run.
             var hasEnded = journal.Decisions is [.., { Commands: [.., { Kind: Kind.Return or Kind.Fail or Kind.Cancelled }] }];
             var needsMethod = replaysEnded || !hasEnded;
             if (needsMethod) runs++;

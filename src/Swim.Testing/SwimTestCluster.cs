@@ -33,6 +33,8 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     private static readonly TimeSpan AdvanceMax = TimeSpan.FromDays(3_650 * 2);
 
     private readonly TestNodes _nodes;
+
+    // The service provider that this instance created and must dispose, or null inside an application.
     private readonly ServiceProvider? _own;
 
     /// <summary>Initializes a new instance of the <see cref="SwimTestCluster"/> class, and starts one simulated node.</summary>
@@ -253,7 +255,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
         return ActAsync(driver => act(driver.Machines, node));
     }
 
-    // What was just submitted sets its timers first.
+    // Settling first lets work that was just submitted set its timers, so that the advance covers them.
     private async Task SettleAndAdvanceAsync(TimeSpan time)
     {
         await _nodes.Driver.RestAsync(static driver => driver.Pace.HoldRetries()).ConfigureAwait(false);

@@ -41,7 +41,7 @@ public sealed record SwimTestOptions
     /// <remarks>The timeout doesn't apply while a debugger is attached.</remarks>
     public TimeSpan HandlerPatience { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Is told of each random fault.</summary>
+    /// <summary>A callback that receives a description of each random fault.</summary>
     internal Action<string>? OnFault { get; init; }
 
     internal void Validate()

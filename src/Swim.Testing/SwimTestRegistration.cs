@@ -48,7 +48,7 @@ public static class SwimTestRegistration
                 "AddSwimTestCluster must come after AddSwimNode, AddSwimWorker or AddSwimClient. Call it in ConfigureTestServices.");
         }
 
-        // A program that is only a client gets an empty set of handlers.
+        // An application that is only a client gets an empty set of handlers.
         _ = new SwimBuilder(services);
         foreach (var service in services.Where(IsReplaced).ToList()) services.Remove(service);
         services.RemoveAll<INodeLink>().RemoveAll<EmbeddedNode>().RemoveAll<IOwnNode>().RemoveAll<ILocalNodes>().RemoveAll<TestNodes>();

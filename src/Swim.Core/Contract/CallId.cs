@@ -5,21 +5,22 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// Names one call with a key, and orders it among the other calls with that key. The caller draws it, so a call that is repeated or
-/// arrives late keeps its rank on every owner. Design: docs/internals/jobs.md.
+/// Identifies one API call that uses a job key, and orders it among the other calls with that key. The caller generates the ID, so a call
+/// that is repeated or arrives late has the same position in the order on every owner. See docs/internals/jobs.md.
 /// </summary>
 /// <param name="UnixUs">The time of the call by the caller's clock, in microseconds since 1970.</param>
-/// <param name="Random">Tells calls of the same microsecond apart.</param>
+/// <param name="Random">Random bits that distinguish calls made in the same microsecond.</param>
 internal readonly record struct CallId(long UnixUs, ulong Random) : IComparable<CallId>
 {
     public const long UsPerMs = 1_000;
 
-    // This is the end of the year 9999.
+    // The end of the year 9999.
     private const long UnixUsMax = 253_402_300_800_000_000;
 
     /// <summary>Reads the 32 hexadecimal digits that <see cref="ToString"/> writes.</summary>
     public static bool TryParse(string text, out CallId id)
     {
+        // The text has the same format as a workflow ID, which also consists of two 64-bit halves.
         var isValid = WorkflowId.TryParse(text, out var halves) && halves.Place is > 0 and <= UnixUsMax;
         id = isValid ? new CallId((long)halves.Place, halves.Content) : default;
         return isValid;

@@ -3,15 +3,17 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// Cancels the workflows of a key that were submitted before this call, also those that arrive later. It is answered with
-/// <see cref="Operated"/>, which has their IDs in place of tasks.
+/// Cancels the workflows with a job key that were submitted before this call, including submissions that arrive later. The reply is
+/// <see cref="Operated"/>, whose task list contains the IDs of the cancelled workflows.
 /// </summary>
 internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Call) : BucketCommand
 {
     /// <inheritdoc cref="SubmitCommand.IsNewCall"/>
     public bool IsNewCall { get; init; }
 
-    /// <summary>The place of the key's plain workflow.</summary>
+    /// <summary>
+    /// The placement hash of the key. It is the first half of the ID of a workflow that has this key and the default key rule.
+    /// </summary>
     public ulong Place => WorkflowId.PlaceOf(Namespace, Key);
 
     internal override bool IsRead => false;

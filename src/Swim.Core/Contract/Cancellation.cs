@@ -2,7 +2,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Ask for the end of a workflow.</summary>
+/// <summary>Requests the cancellation of a workflow. The reply is <c>CancelAccepted</c>.</summary>
 public sealed record CancelCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => false;
@@ -15,7 +15,10 @@ public sealed record CancelCommand(string Namespace, WorkflowId Id) : WorkflowCo
         static (ref _, space, id) => new(space, id));
 }
 
-/// <summary>The wish to cancel is stored; <paramref name="State"/> is the state then.</summary>
+/// <summary>
+/// The reply to a <c>CancelCommand</c>, which confirms that the request is stored. <paramref name="State"/> is the workflow's state at that
+/// moment.
+/// </summary>
 public sealed record CancelAccepted(WorkflowState State) : Reply
 {
     internal static WireForm<CancelAccepted> Form => new(

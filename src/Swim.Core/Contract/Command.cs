@@ -2,48 +2,57 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>A request from outside or from another node on behalf of one. Every command is answered exactly once.</summary>
+/// <summary>
+/// The base type of the API requests that the core serves. A command comes from a client, or from another node that forwards it on a
+/// client's behalf. Every command gets exactly one <c>Reply</c>.
+/// </summary>
 public abstract record Command
 {
-    /// <summary>Who gave it, where that is kept with the workflow; null on a node without TLS.</summary>
+    /// <summary>
+    /// The authenticated caller, for commands whose caller is stored with the workflow. It is null on a node without TLS.
+    /// </summary>
     public Principal? By { get; init; }
 
     /// <summary>
-    /// A language level that all members must understand, although the command's bytes do not show it. It stays on the asking node.
+    /// A language level (a feature version) that all members must support, even though the command's encoding doesn't require it. The node
+    /// that first receives the command checks this level, and doesn't forward it.
     /// </summary>
     public int LeastLevel { get; init; }
 
-    /// <summary>True where it changes nothing. It is then served also by a node whose disk is full or whose clock is off.</summary>
+    /// <summary>True if the command changes nothing. A node serves such a command even if its disk is full or its clock is wrong.</summary>
     internal abstract bool IsRead { get; }
 
-    /// <summary>The language level that an owner needs to read it.</summary>
+    /// <summary>The language level that an owner must support to decode the command.</summary>
     internal abstract int OwnerLevel { get; }
 
-    /// <summary>The workflow or schedule that it is about; a zero ID for none.</summary>
+    /// <summary>The workflow or schedule that the command applies to. The ID is zero if there is none.</summary>
     internal virtual (string Namespace, WorkflowId Id) Subject => ("", default);
 }
 
-/// <summary>A command that one owner of a bucket serves.</summary>
+/// <summary>A command that is forwarded to one owner of a bucket (a partition of the stored workflows), and served there.</summary>
 public abstract record BucketCommand : Command
 {
     internal abstract int Bucket { get; }
 
-    /// <summary>The language level of what it stores. The cluster has to use that level first.</summary>
+    /// <summary>The language level of the data that the command stores. The cluster must be raised to this level first.</summary>
     internal virtual int ClusterLevel => 0;
 
-    /// <summary>The owner that is asked before the others, if it acts for the bucket.</summary>
+    /// <summary>The owner to try before the others, provided that it is an acting owner of the bucket.</summary>
     internal virtual NodeId FirstAsked => NodeId.None;
 
-    /// <summary>What it may take on an owner that is well: a wait that was asked for, or reading a large document.</summary>
+    /// <summary>
+    /// The extra time that a healthy owner may need, such as for a requested wait or to read a large document. It extends the command's
+    /// timeouts.
+    /// </summary>
     internal virtual TimeSpan OwnTime => TimeSpan.Zero;
 
-    /// <summary>What it may take on its way over a thin link.</summary>
+    /// <summary>The extra time that the command may need to cross a slow link. It extends the command's timeouts.</summary>
     internal virtual TimeSpan TransferTime => TimeSpan.Zero;
 }
 
-/// <summary>A command about one workflow.</summary>
-/// <param name="Namespace">Must be the one that it was submitted to.</param>
-/// <param name="Id">Which one; its bucket says who owns it.</param>
+/// <summary>A command that applies to one workflow.</summary>
+/// <param name="Namespace">The namespace to which the workflow was submitted.</param>
+/// <param name="Id">The workflow's ID, which determines its bucket and therefore its owners.</param>
 public abstract record WorkflowCommand(string Namespace, WorkflowId Id) : BucketCommand
 {
     internal override int Bucket => Buckets.BucketOf(Id.Place);
@@ -51,43 +60,53 @@ public abstract record WorkflowCommand(string Namespace, WorkflowId Id) : Bucket
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, Id);
 }
 
-/// <summary>A command about the cluster itself.</summary>
+/// <summary>
+/// A command that applies to the cluster itself. It is served by an owner of the system bucket, which stores cluster-wide state.
+/// </summary>
 public abstract record SystemCommand : BucketCommand
 {
     internal override int Bucket => Buckets.System;
 }
 
-/// <summary>The answer to a <see cref="Command"/>.</summary>
+/// <summary>The base type of the responses to a <see cref="Command"/>.</summary>
 public abstract record Reply;
 
-/// <summary>A command's answer, for the caller that gave it <paramref name="CommandId"/>.</summary>
+/// <summary>
+/// Tells the host to deliver a reply to the caller whose command was passed to the core with <paramref name="CommandId"/>.
+/// </summary>
 public sealed record Answer(long CommandId, Reply Reply) : Output
 {
-    /// <summary>The command, where this node has served it within the turn: the reply may tell of what no disk has yet.</summary>
+    /// <summary>
+    /// The command, if this node served it during the same turn, and otherwise null. Such a reply may report state that isn't on any disk
+    /// yet.
+    /// </summary>
     internal Command? ServedHere { get; init; }
 }
 
-/// <summary>How far a write had spread when it was answered; each level includes the ones before it.</summary>
+/// <summary>How durable a write was when it was acknowledged. Each level includes the levels before it.</summary>
 public enum AckLevel : byte
 {
-    /// <summary>Nothing reached.</summary>
+    /// <summary>No level was reached.</summary>
     None = 0,
 
-    /// <summary>Only stand-ins hold it.</summary>
+    /// <summary>Only stand-ins, which temporarily replace owners that are down, have stored the write.</summary>
     Hinted = 1,
 
-    /// <summary>On the disk of one owner.</summary>
+    /// <summary>The write is on the disk of one owner.</summary>
     Local = 2,
 
-    /// <summary>On the disks of min(2, members) acting owners; the default.</summary>
+    /// <summary>
+    /// The write is on the disks of two acting owners, or of one if the cluster has a single member. This is the default.
+    /// </summary>
     K = 3,
 
-    /// <summary>On the disks of every home owner.</summary>
+    /// <summary>The write is on the disk of every home owner.</summary>
     All = 4,
 }
 
+/// <summary>Extension methods for <c>AckLevel</c>.</summary>
 internal static class AckLevels
 {
-    /// <summary>The level that counts where a submission has named none.</summary>
+    /// <summary>Returns the default level if a submission hasn't specified one.</summary>
     public static AckLevel OrDefault(this AckLevel level) => level == AckLevel.None ? AckLevel.K : level;
 }

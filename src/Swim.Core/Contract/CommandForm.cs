@@ -3,15 +3,22 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Makes the bytes of a command: <c>[type, namespace, place, content, fields…]</c>.</summary>
+/// <summary>
+/// Builds the MessagePack encoding with which a command is forwarded to another node. All commands share the layout <c>[type, namespace,
+/// place, content, fields…]</c>, where <c>place</c> and <c>content</c> are the two halves of a workflow ID.
+/// </summary>
 internal static class CommandForm
 {
-    // This is far more than a name may have, and small enough for any cell that stores it.
+    // This is far longer than any valid namespace, yet small enough for every cell that stores one.
     private const int NamespaceBytesMax = 1_024;
 
+    /// <summary>Decodes a command's own fields, after the shared namespace and ID have been read.</summary>
     public delegate T Reading<out T>(ref MessagePackReader reader, string @namespace, WorkflowId id);
 
-    /// <summary>Namespace and ID are those of its subject, unless <paramref name="head"/> gives others.</summary>
+    /// <summary>
+    /// Creates the encoding of a command with <c>fields</c> fields of its own. The namespace and ID come from <c>Command.Subject</c>,
+    /// unless <paramref name="head"/> supplies others.
+    /// </summary>
     public static WireForm<T> Of<T>(int fields, Packed.Writing<T> write, Reading<T> read, Func<T, (string, WorkflowId)>? head = null)
         where T : Command => new(
         3 + fields,

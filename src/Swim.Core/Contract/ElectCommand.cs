@@ -3,18 +3,23 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Where one member would like the centre.</summary>
+/// <summary>
+/// One member's vote for the node that should be the centre, the optional central scheduler that plans workflows for the other nodes.
+/// </summary>
 public readonly record struct Ballot(NodeId Voter, NodeId Candidate);
 
-/// <summary>The votes of live members that one live member has.</summary>
+/// <summary>The number of votes that a live member has received from live members.</summary>
 public readonly record struct VoteCount(NodeId Candidate, int Votes);
 
-/// <summary>Each of these voters takes back its earlier vote and gives a new one; then all votes are counted. It moves no centre.</summary>
+/// <summary>
+/// Replaces the earlier vote of each listed voter, and then counts all votes for the central scheduler. The result is only a
+/// recommendation, and doesn't change which node is the central scheduler. The reply is <c>VotesCounted</c>.
+/// </summary>
 public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
 {
     internal override bool IsRead => false;
 
-    // Older nodes keep the registers unread, so the cluster's level need not rise.
+    // Older nodes store the votes without reading them, so the cluster's level doesn't have to rise.
     internal override int OwnerLevel => LanguageLevel.OfCentre;
 
     internal static WireForm<ElectCommand> Form => CommandForm.Of<ElectCommand>(
@@ -29,7 +34,7 @@ public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
             list.ReadFields(2, static (ref pair) => new Ballot(new(pair.ReadUInt64()), new(pair.ReadUInt64()))))));
 }
 
-/// <summary>The members that have votes, the leader first.</summary>
+/// <summary>The reply to an <c>ElectCommand</c>. It lists the members that have votes, with the most votes first.</summary>
 public sealed record VotesCounted(IReadOnlyList<VoteCount> Counts) : Reply
 {
     internal static WireForm<VotesCounted> Form => new(

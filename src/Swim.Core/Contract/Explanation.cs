@@ -2,10 +2,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Say why the open tasks of a workflow do not run; best answered by the owner that plans it.</summary>
-/// <param name="Namespace">Must be the one it was submitted to.</param>
-/// <param name="Id">Which one.</param>
-/// <param name="Task">Only this task, whatever its state; empty for all that are neither ended nor running.</param>
+/// <summary>
+/// Asks why the unfinished tasks of a workflow aren't running. The workflow's planner can give the most complete answer. The reply is
+/// <c>Explained</c>.
+/// </summary>
+/// <param name="Namespace">The namespace to which the workflow was submitted.</param>
+/// <param name="Id">The workflow's ID.</param>
+/// <param name="Task">
+/// The only task to explain, in any state. If empty, all tasks that are neither finished nor running are explained.
+/// </param>
 public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => true;
@@ -18,17 +23,17 @@ public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task
         static (ref from, space, id) => new(space, id, from.ReadText()));
 }
 
-/// <summary>Why tasks do not run, as one owner knows it at one moment.</summary>
-/// <param name="Id">Whose.</param>
-/// <param name="State">Where the workflow stands.</param>
-/// <param name="AnsweredBy">The owner that says so.</param>
-/// <param name="Planner">Who plans it, as that owner sees it; none where nobody does.</param>
-/// <param name="Tasks">At most <see cref="TasksMax"/>.</param>
-/// <param name="More">How many more there are.</param>
+/// <summary>The reply to an <c>ExplainCommand</c>. It says why tasks aren't running, based on what one owner knows at one moment.</summary>
+/// <param name="Id">The workflow's ID.</param>
+/// <param name="State">The workflow's state.</param>
+/// <param name="AnsweredBy">The owner that produced this reply.</param>
+/// <param name="Planner">The workflow's planner according to that owner, or <c>NodeId.None</c> if there is none.</param>
+/// <param name="Tasks">The explanations of up to <see cref="TasksMax"/> tasks.</param>
+/// <param name="More">The number of further tasks that were left out.</param>
 public sealed record Explained(
     WorkflowId Id, WorkflowState State, NodeId AnsweredBy, NodeId Planner, IReadOnlyList<TaskExplanation> Tasks, int More) : Reply
 {
-    /// <summary>Most of <see cref="Tasks"/>.</summary>
+    /// <summary>The maximum number of entries in <see cref="Tasks"/>.</summary>
     public const int TasksMax = 1_000;
 
     internal static WireForm<Explained> Form => new(
@@ -47,13 +52,13 @@ public sealed record Explained(
             from.ReadList(TaskExplanation.Form.Read, TasksMax), from.ReadInt32()));
 }
 
-/// <summary>Why one task does not run.</summary>
-/// <param name="Task">Its name.</param>
-/// <param name="State">Where it stands.</param>
+/// <summary>Explains why one task isn't running.</summary>
+/// <param name="Task">The task's name.</param>
+/// <param name="State">The task's state.</param>
 /// <param name="Reason">The kind of reason.</param>
-/// <param name="Text">The same in words, with what is not known where that matters.</param>
-/// <param name="SinceUnixMs">Since when; 0 where that is not known.</param>
-/// <param name="UntilUnixMs">Until when at least; 0 where that is not known.</param>
+/// <param name="Text">The reason as a message for people. It also says what is unknown, if that matters.</param>
+/// <param name="SinceUnixMs">The time since which the reason has applied, or 0 if unknown.</param>
+/// <param name="UntilUnixMs">The earliest time at which the reason can stop applying, or 0 if unknown.</param>
 public sealed record TaskExplanation(
     string Task, TaskState State, WaitReason Reason, string Text, long SinceUnixMs = 0, long UntilUnixMs = 0)
 {
@@ -76,62 +81,62 @@ public sealed record TaskExplanation(
             static (ref to, task) => to.Write(task.Event),
             static (ref from, task) => task with { Event = from.ReadText() });
 
-    /// <summary>The event that it waits for. It is empty for any other reason.</summary>
+    /// <summary>The name of the event that the task is waiting for. It is empty for any other reason.</summary>
     internal string Event { get; init; } = "";
 }
 
-/// <summary>Kinds of reasons for which a task does not run.</summary>
+/// <summary>The kinds of reasons why a task isn't running.</summary>
 public enum WaitReason : byte
 {
-    /// <summary>Nothing that the answering owner knows of holds it back.</summary>
+    /// <summary>The owner that replied knows of nothing that blocks the task.</summary>
     Nothing = 1,
 
-    /// <summary>Others have to succeed first.</summary>
+    /// <summary>Other tasks must succeed first.</summary>
     Dependencies = 2,
 
-    /// <summary>It waits in the queue of an executor.</summary>
+    /// <summary>The task is queued until an executor has a free slot.</summary>
     Slot = 3,
 
-    /// <summary>No member can run its tool now.</summary>
+    /// <summary>No member can currently run the task's tool.</summary>
     NoMember = 4,
 
-    /// <summary>It failed, and is tried again later.</summary>
+    /// <summary>The task has failed, and will be retried later.</summary>
     Retry = 5,
 
-    /// <summary>Too few of its voters are in reach, or they refused.</summary>
+    /// <summary>The task needs a majority of its voters, but too few are reachable, or they rejected the request.</summary>
     Majority = 6,
 
-    /// <summary>Its claim is not yet on most home owners' disks.</summary>
+    /// <summary>The task's claim (its assignment to an executor) isn't yet on the disks of a majority of the home owners.</summary>
     Disks = 7,
 
-    /// <summary>It was given to an executor that has not said yet that it runs it.</summary>
+    /// <summary>The task was sent to an executor, which hasn't yet confirmed that it is running.</summary>
     Dispatched = 8,
 
-    /// <summary>It runs.</summary>
+    /// <summary>The task is running.</summary>
     Running = 9,
 
-    /// <summary>It has ended.</summary>
+    /// <summary>The task has finished.</summary>
     Ended = 10,
 
-    /// <summary>Its workflow is being cancelled.</summary>
+    /// <summary>The task's workflow is being cancelled.</summary>
     Cancelling = 11,
 
-    /// <summary>Only the planner knows, and it is not who answers.</summary>
+    /// <summary>Only the planner knows the reason, and another owner has replied.</summary>
     Planner = 12,
 
-    /// <summary>The planner itself is not ready yet.</summary>
+    /// <summary>The planner itself isn't ready to assign tasks.</summary>
     NotReady = 13,
 
-    /// <summary>A concurrency key, a rate or the limit of its workflow holds it back.</summary>
+    /// <summary>A concurrency key, a rate limit or the workflow's own limit blocks the task.</summary>
     Limit = 14,
 
-    /// <summary>It waits for an event or a time.</summary>
+    /// <summary>The task is waiting for an event or a time.</summary>
     Event = 15,
 
-    /// <summary>It waits for its child.</summary>
+    /// <summary>The task is waiting for its child workflow.</summary>
     Child = 16,
 
-    /// <summary>Its workflow is paused.</summary>
+    /// <summary>The task's workflow is paused.</summary>
     Paused = 17,
 
     /// <summary>A circuit breaker is open.</summary>

@@ -4,11 +4,14 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Show what happened to a workflow and its children after a stamp; to tasks of one name, unless that is empty.</summary>
+/// <summary>
+/// Reads a page of the history of a workflow and its children, starting after the timestamp <c>After</c>. If <c>Task</c> isn't empty, only
+/// the entries of tasks with that name are returned. The reply is <c>HistoryShown</c>.
+/// </summary>
 public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestamp After, int Limit, string Task = "")
     : WorkflowCommand(Namespace, Id)
 {
-    /// <summary>The longest page.</summary>
+    /// <summary>The maximum page size.</summary>
     public const int LimitMax = 2_000;
 
     internal override bool IsRead => true;
@@ -26,7 +29,10 @@ public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestam
         static (ref from, space, id) => new(space, id, new(from.ReadUInt64()), (int)from.ReadCount(LimitMax), from.ReadText()));
 }
 
-/// <summary>A page, ascending by stamp. Entries with one stamp are on one page, even beyond the limit.</summary>
+/// <summary>
+/// The reply to a <c>HistoryCommand</c>: a page of entries in timestamp order. Entries with the same timestamp are never split across
+/// pages, even if that exceeds the limit.
+/// </summary>
 public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasMore) : Reply
 {
     internal static WireForm<HistoryShown> Form => new(
@@ -39,7 +45,7 @@ public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasM
         static (ref from) => new(from.ReadList(HistoryEntry.Form.Read), from.ReadBoolean()));
 }
 
-/// <summary>One thing that happened.</summary>
+/// <summary>One event in the history of a workflow, with a description for people.</summary>
 public sealed record HistoryEntry(HlcTimestamp Timestamp, HistoryKind Kind, string Text)
 {
     internal static readonly WireForm<HistoryEntry> Form = new(
@@ -64,32 +70,34 @@ public sealed record HistoryEntry(HlcTimestamp Timestamp, HistoryKind Kind, stri
             By = from.ReadText(),
         });
 
-    /// <summary>The path of the task through the children, with slashes; empty for the workflow itself.</summary>
+    /// <summary>
+    /// The task's path through the child workflows, separated by slashes. It is empty if the entry is about the workflow itself.
+    /// </summary>
     public string Task { get; init; } = "";
 
-    /// <summary>How often the task had been reopened.</summary>
+    /// <summary>The number of times that the task had been reopened.</summary>
     public int Generation { get; init; }
 
-    /// <summary>From 1; 0 where it is about no attempt.</summary>
+    /// <summary>The attempt number, starting at 1, or 0 if the entry isn't about an attempt.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>The attempt's executor, or none.</summary>
+    /// <summary>The node that ran the attempt, or <c>NodeId.None</c>.</summary>
     public NodeId Executor { get; init; }
 
-    /// <summary>The name in the token of whoever did it; empty where that is not known.</summary>
+    /// <summary>The name in the token of the caller who caused the event. It is empty if unknown.</summary>
     public string By { get; init; } = "";
 }
 
-/// <summary>What a <see cref="HistoryEntry"/> tells.</summary>
+/// <summary>The kind of event that a <see cref="HistoryEntry"/> describes.</summary>
 public enum HistoryKind : byte
 {
     /// <summary>The workflow was stored.</summary>
     Submitted = 1,
 
-    /// <summary>What a task was given, or which failure it followed.</summary>
+    /// <summary>A decision was recorded, such as which results a task received, or which failure it followed.</summary>
     Decided = 2,
 
-    /// <summary>An attempt was assigned, or a control task began.</summary>
+    /// <summary>An attempt was assigned to an executor, or a control task (one that waits or runs a child workflow) started.</summary>
     Started = 3,
 
     /// <summary>An attempt succeeded.</summary>
@@ -104,39 +112,39 @@ public enum HistoryKind : byte
     /// <summary>A task was cancelled.</summary>
     Cancelled = 7,
 
-    /// <summary>A condition was false.</summary>
+    /// <summary>A task was skipped because its condition was false.</summary>
     Skipped = 8,
 
     /// <summary>An event arrived.</summary>
     Event = 9,
 
-    /// <summary>A workflow was cancelled, timed out, or was not needed.</summary>
+    /// <summary>A workflow was cancelled, timed out, or was no longer needed.</summary>
     Stopped = 10,
 
-    /// <summary>Somebody asked for a retry.</summary>
+    /// <summary>A caller requested a manual retry.</summary>
     Retried = 11,
 
-    /// <summary>A task was opened again by that.</summary>
+    /// <summary>A manual retry reopened a task.</summary>
     Reopened = 12,
 
-    /// <summary>Somebody paused the workflow.</summary>
+    /// <summary>A caller paused the workflow.</summary>
     Paused = 13,
 
-    /// <summary>Somebody resumed it.</summary>
+    /// <summary>A caller resumed the workflow.</summary>
     Resumed = 14,
 
-    /// <summary>The workflow ended.</summary>
+    /// <summary>The workflow finished.</summary>
     Ended = 15,
 
-    /// <summary>A rollback has begun, or somebody asked for one.</summary>
+    /// <summary>A rollback started, or a caller requested one.</summary>
     RolledBack = 16,
 
-    /// <summary>Somebody settled an effect by hand.</summary>
+    /// <summary>An operator recorded that an effect was resolved manually, and needs no compensation.</summary>
     Waived = 17,
 
-    /// <summary>Somebody moved a delay or a retry to another time.</summary>
+    /// <summary>A caller moved a delay or a retry to another time.</summary>
     Rescheduled = 18,
 
-    /// <summary>A handler put its work off, which is no failure.</summary>
+    /// <summary>A handler postponed its work, which isn't a failure.</summary>
     Snoozed = 19,
 }

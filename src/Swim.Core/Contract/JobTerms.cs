@@ -4,34 +4,41 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
-/// <summary>What a submission does if a workflow with its key is open.</summary>
+/// <summary>The rule of a job key, which says what a submission does if an unfinished (open) workflow has the same key.</summary>
 internal enum KeyPolicy : byte
 {
-    /// <summary>The key names one workflow, also after that has ended. Such a key is called plain, and any other reusable.</summary>
+    /// <summary>
+    /// The key identifies one workflow, even after that workflow has finished. A key with this rule is called plain, and a key with any
+    /// other rule is called reusable.
+    /// </summary>
     Once = 0,
 
-    /// <summary>Nothing is stored while the key has an open workflow.</summary>
+    /// <summary>The submission is skipped while an unfinished workflow has the key.</summary>
     SkipWhileOpen = 1,
 
-    /// <summary>Nothing is stored while the key has a workflow that has not started.</summary>
+    /// <summary>The submission is skipped while a workflow that hasn't started has the key.</summary>
     SkipUntilStarted = 2,
 
-    /// <summary>The new workflow supersedes one that has not started or waits to retry.</summary>
+    /// <summary>The new workflow supersedes a workflow with the key that hasn't started or is waiting to retry.</summary>
     Replace = 3,
 }
 
-/// <summary>What is stored with a top-level workflow beside its document and input. Design: docs/internals/jobs.md.</summary>
+/// <summary>
+/// The options that are stored with a top-level workflow in addition to its document and input: key rule, headers, parent and failure
+/// handler. They are separate from the document so that all jobs of a handler can share one document. See docs/internals/jobs.md.
+/// </summary>
 internal sealed record JobTerms
 {
-    /// <summary>The language level that has them.</summary>
+    /// <summary>The language level (feature version) that introduced these options.</summary>
     public const int Level = LanguageLevel.OfLongOperation;
 
-    /// <summary>The limit for the names and values of all headers together, in UTF-8.</summary>
+    /// <summary>The size limit for the names and values of all headers together, in UTF-8 bytes.</summary>
     public const int HeaderBytesMax = 4 << 10;
 
-    /// <summary>The limit for <see cref="Headers"/>, in which JSON may have escaped every character.</summary>
+    /// <summary>The size limit for <see cref="Headers"/>. It allows for JSON that escapes every character.</summary>
     public const int HeaderJsonBytesMax = (6 * HeaderBytesMax) + 512;
 
+    // The encoding is an array that has grown at its end. These constants are its original length and its two later full lengths.
     private const int Fields = 6;
     private const int FieldsWithJobControl = 10;
     private const int FieldsWithChain = 12;
@@ -39,28 +46,32 @@ internal sealed record JobTerms
 
     public KeyPolicy Policy { get; init; }
 
-    /// <summary>The call that has stored it. A plain key has one only if the call came from an outbox.</summary>
+    /// <summary>The API call that submitted the workflow. With a plain key, it is set only if the call came from an outbox.</summary>
     public CallId Call { get; init; }
 
     /// <summary>
-    /// For a job that a job with the same key has enqueued, the call that started this chain of jobs. It is zero otherwise. Only the
+    /// If this job was enqueued by a job with the same key, the call that started that chain of jobs. It is zero otherwise. Only the
     /// planner sets it.
     /// </summary>
     public CallId ChainStart { get; init; }
 
-    /// <summary>The call that a cancellation by key must follow to stop the job.</summary>
+    /// <summary>
+    /// The call with which a cancellation by key is compared. The cancellation stops the job only if it is later than this call.
+    /// </summary>
     public CallId Requested => ChainStart == default ? Call : ChainStart;
 
-    /// <summary>A JSON object of texts in UTF-8, which the core passes on unread. It is empty if there are no headers.</summary>
+    /// <summary>
+    /// The headers as a JSON object of strings in UTF-8, which the core passes on without parsing. It is empty if there are no headers.
+    /// </summary>
     public ReadOnlyMemory<byte> Headers { get; init; }
 
-    /// <summary>The workflow whose end it waits for, or null.</summary>
+    /// <summary>For a continuation, the parent workflow that must finish first. It is null otherwise.</summary>
     public WorkflowId? After { get; init; }
 
-    /// <summary>True if it also starts after a failure of <see cref="After"/>.</summary>
+    /// <summary>True if the continuation also starts after <see cref="After"/> has failed.</summary>
     public bool EvenIfFailed { get; init; }
 
-    /// <summary>True if it also starts after <see cref="After"/> is cancelled.</summary>
+    /// <summary>True if the continuation also starts after <see cref="After"/> is cancelled.</summary>
     public bool EvenIfCancelled { get; init; }
 
     /// <summary>How long a series of replacements may postpone the job, or 0 for no limit.</summary>
@@ -69,11 +80,12 @@ internal sealed record JobTerms
     /// <summary>The wall time at which <see cref="MaxDelayMs"/> ends the job's delay, or 0. Only the planner sets it.</summary>
     public long DueByMs { get; init; }
 
-    /// <summary>The tool that is told of its failure, or an empty text.</summary>
+    /// <summary>The tool to call if the workflow fails, or an empty string.</summary>
     public string FailureHandler { get; init; } = "";
 
     /// <summary>
-    /// For the successor of a workflow method's run, the first run of its chain. It is null otherwise. Only the planner sets it.
+    /// If this run is a successor (a workflow method continued as a new run), the first run of its chain. It is null otherwise. Only the
+    /// planner sets it.
     /// </summary>
     public WorkflowId? FirstRun { get; init; }
 
@@ -82,9 +94,12 @@ internal sealed record JobTerms
 
     public bool IsReusable => Policy != KeyPolicy.Once;
 
-    /// <summary>False if an older node may ignore them. That is so for the call of a plain key alone.</summary>
+    /// <summary>
+    /// True if the owner must support <c>Level</c>. An older node may ignore the options if they contain only the call ID of a plain key.
+    /// </summary>
     public bool NeedsLevel => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
 
+    /// <summary>True if an option is set that needs the language level <c>LanguageLevel.OfJobControl</c>.</summary>
     public bool NeedsJobControl => EvenIfCancelled || MaxDelayMs > 0 || FirstRun is not null;
 
     public static JobTerms Read(ref MessagePackReader reader)
@@ -106,6 +121,8 @@ internal sealed record JobTerms
             FirstRun = fields > FieldsWithJobControl ? reader.ReadId().OrNull() : null,
             RunNumber = fields > FieldsWithJobControl + 1 ? reader.ReadCount(long.MaxValue / 2) : 0,
         };
+
+        // Skip the fields that newer versions append.
         for (var later = FieldsWithChain; later < fields; later++) Malformed.Skip(ref reader);
         return terms;
     }
@@ -131,8 +148,9 @@ internal sealed record JobTerms
     }
 
     /// <summary>
-    /// Moves the ID that a submission would have without these terms. Each call with a reusable key gets a place of its own in the key's
-    /// bucket. A continuation lies in its parent's bucket, so that one planner sees both.
+    /// Returns the workflow's ID, given the ID that it would have without these options. Each call with a reusable key gets its own
+    /// placement hash (the first half of the ID) within the key's bucket. A continuation is placed in its parent's bucket, so that one
+    /// planner sees both.
     /// </summary>
     public WorkflowId Place(WorkflowId plain) => this switch
     {

@@ -3,10 +3,14 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>The newest run of a schedule, whether an occurrence or a trigger started it.</summary>
-/// <param name="Id">The run.</param>
-/// <param name="UnixMs">When it was submitted.</param>
-/// <param name="Scheduled">The value of <see cref="ScheduleProgress.Run"/> at that time. Once that changes, there is a newer run.</param>
+/// <summary>
+/// Identifies the newest run of a schedule, whether an occurrence or a manual trigger started it. It is used only for display.
+/// </summary>
+/// <param name="Id">The run's ID.</param>
+/// <param name="UnixMs">The time at which the run was submitted.</param>
+/// <param name="Scheduled">
+/// The value of <see cref="ScheduleProgress.Run"/> at that time. If that value has changed since, an occurrence has started another run.
+/// </param>
 internal readonly record struct LastRun(WorkflowId Id, long UnixMs, WorkflowId Scheduled)
 {
     public static LastRun Read(ref MessagePackReader reader) =>

@@ -5,78 +5,91 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
-/// <summary>A place in the order of a list: newest first, then by id. The order of two workflows never changes, so pages stay where they are.</summary>
-/// <param name="Created">The stamp of the submission.</param>
-/// <param name="Id">Which workflow.</param>
+/// <summary>
+/// A position in a list of workflows, used as the cursor for paging. The newest workflow comes first, and the ID breaks ties. The order of
+/// two workflows never changes, so pages are stable.
+/// </summary>
+/// <param name="Created">The timestamp of the submission.</param>
+/// <param name="Id">The workflow's ID.</param>
 public readonly record struct ListPlace(HlcTimestamp Created, WorkflowId Id) : IComparable<ListPlace>
 {
-    /// <summary>Before every workflow.</summary>
+    /// <summary>The position before every workflow.</summary>
     public static readonly ListPlace Start = new(new HlcTimestamp(ulong.MaxValue), default);
 
-    /// <summary>Orders the newer first, then by id.</summary>
+    /// <summary>Compares two positions. The newer workflow comes first, and the ID breaks ties.</summary>
     public int CompareTo(ListPlace other)
     {
         var byAge = other.Created.CompareTo(Created);
         return byAge != 0 ? byAge : Id.CompareTo(other.Id);
     }
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true if the left position comes before the right one.</summary>
     public static bool operator <(ListPlace left, ListPlace right) => left.CompareTo(right) < 0;
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true if the left position comes after the right one.</summary>
     public static bool operator >(ListPlace left, ListPlace right) => left.CompareTo(right) > 0;
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true unless the left position comes after the right one.</summary>
     public static bool operator <=(ListPlace left, ListPlace right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true unless the left position comes before the right one.</summary>
     public static bool operator >=(ListPlace left, ListPlace right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>Show the first workflows after a place. Asked by a client of all buckets, and by a node of each other one of those that it should answer for.</summary>
-/// <param name="Namespace">Of which namespace.</param>
-/// <param name="After">Where the page before ended.</param>
-/// <param name="Limit">At most so many, 1 to <see cref="LimitMax"/>.</param>
-/// <param name="States">Only workflows in these: bit n stands for the state of number n. Zero: in any.</param>
-/// <param name="NamePrefix">Only those whose name begins so.</param>
-/// <param name="IdPrefix">Only those whose id, written, begins so.</param>
-/// <param name="Buckets">Only those of these buckets.</param>
+/// <summary>
+/// Reads a page of the workflows that match a set of filters. A client asks one node for all buckets, and that node asks each other node
+/// for the buckets that it should cover. The reply is <c>Listed</c>.
+/// </summary>
+/// <param name="Namespace">The namespace to list.</param>
+/// <param name="After">The position at which the previous page ended.</param>
+/// <param name="Limit">The page size, from 1 to <see cref="LimitMax"/>.</param>
+/// <param name="States">
+/// A bit mask of the states to include, in which bit n stands for the <c>WorkflowState</c> with value n. Zero includes all states.
+/// </param>
+/// <param name="NamePrefix">Includes only workflows whose name starts with this string.</param>
+/// <param name="IdPrefix">Includes only workflows whose ID, as text, starts with this string.</param>
+/// <param name="Buckets">The buckets to search.</param>
 public sealed record ListCommand(
     string Namespace, ListPlace After, int Limit, ushort States, string NamePrefix, string IdPrefix, BucketSet Buckets)
     : PageCommand(Namespace, After, Limit, Buckets)
 {
-    /// <summary>The longest page.</summary>
+    /// <summary>The maximum page size.</summary>
     public const int LimitMax = 1_000;
 
-    /// <summary>The longest page of workflows with their merge reports.</summary>
+    /// <summary>The maximum page size if merge reports are included.</summary>
     public const int MergedLimitMax = 100;
 
     /// <summary>
-    /// Unless negative, only workflows that have a <see cref="MergeReport"/> with a stamp since this wall time in ms, and with it. Then a page has at
-    /// most <see cref="MergedLimitMax"/>.
+    /// Unless negative, includes only workflows with a <see cref="MergeReport"/> from this Unix time or later, and returns the reports too.
+    /// A page then has at most <see cref="MergedLimitMax"/> workflows.
     /// </summary>
     public long MergedSinceUnixMs { get; init; } = -1;
 
-    /// <summary>Null for no further conditions.</summary>
+    /// <summary>Filters by labels, errors and submission time, or null for none.</summary>
     public RunSearch? Search { get; init; }
 
-    /// <summary>True to have <see cref="WorkflowSummary.Details"/> from the owners that know them.</summary>
+    /// <summary>True to request <see cref="WorkflowSummary.Details"/> from the owners that support them.</summary>
     public bool WithDetails { get; init; }
 
-    /// <summary>Null for no such conditions.</summary>
+    /// <summary>Filters by concerns, part of the name and first failure, or null for none.</summary>
     public RunFocus? Focus { get; init; }
 
-    /// <summary>Only open workflows with one of these: bit n stands for <see cref="RunActivity"/> n. Zero admits all.</summary>
+    /// <summary>
+    /// A bit mask that includes only unfinished workflows with certain activities. Bit n stands for the <see cref="RunActivity"/> with
+    /// value n. Zero includes all workflows.
+    /// </summary>
     internal byte Activities { get; init; }
 
-    /// <summary>Only workflows with this idempotency key. An empty text admits all.</summary>
+    /// <summary>Includes only workflows with this idempotency key. An empty string includes all workflows.</summary>
     internal string Key { get; init; } = "";
 
+    /// <summary>Filters by the time at which a workflow finished.</summary>
     internal TimeFilter Finished { get; init; }
 
-    /// <summary>Applies to <see cref="RunBrief.DueUnixMs"/>, which only open workflows have.</summary>
+    /// <summary>Filters by <see cref="RunBrief.DueUnixMs"/>, which only unfinished workflows have.</summary>
     internal TimeFilter Due { get; init; }
 
+    // An owner must support the newest filter that is in use.
     internal override int OwnerLevel => this switch
     {
         { Finished.IsSet: true } or { Due.IsSet: true } => LanguageLevel.OfJobControl,
@@ -90,35 +103,39 @@ public sealed record ListCommand(
         new Listed([.. entries.OfType<WorkflowSummary>()], hasMore, missing);
 }
 
-/// <summary>A page of workflows.</summary>
-/// <param name="Workflows">In the order of <see cref="ListPlace"/>.</param>
-/// <param name="HasMore">True when more follow the last of them.</param>
-/// <param name="Missing">The buckets for which nobody answered, or nobody who could know.</param>
+/// <summary>The reply to a <c>ListCommand</c>: a page of workflows.</summary>
+/// <param name="Workflows">The workflows, in the order of <see cref="ListPlace"/>.</param>
+/// <param name="HasMore">True if more workflows follow this page.</param>
+/// <param name="Missing">The buckets that the page doesn't cover, because no node that has their data replied.</param>
 public sealed record Listed(IReadOnlyList<WorkflowSummary> Workflows, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
 {
     internal override IReadOnlyList<ListEntry> Entries => Workflows;
 }
 
-/// <summary>A workflow in a list.</summary>
-/// <param name="Place">Where it stands in the list.</param>
-/// <param name="Name">For people.</param>
-/// <param name="State">As <c>Get</c> would show it, but for an end that is not durable enough yet: that one still runs.</param>
-/// <param name="Tasks">How many tasks it has.</param>
-/// <param name="TasksDone">Of those, how many ended.</param>
-/// <param name="TasksFailed">Of those, how many failed.</param>
-/// <param name="FinishedUnixMs">When it ended; 0 while it has not.</param>
+/// <summary>Summarizes one workflow in a list.</summary>
+/// <param name="Place">The workflow's position in the list.</param>
+/// <param name="Name">The display name.</param>
+/// <param name="State">
+/// The state that a <c>GetCommand</c> would return, except that a workflow counts as running until its outcome is durable enough.
+/// </param>
+/// <param name="Tasks">The total number of tasks.</param>
+/// <param name="TasksDone">The number of tasks that have finished.</param>
+/// <param name="TasksFailed">The number of tasks that have failed.</param>
+/// <param name="FinishedUnixMs">The time at which the workflow finished, or 0 if it hasn't.</param>
 public sealed record WorkflowSummary(
     ListPlace Place, string Name, WorkflowState State, int Tasks, int TasksDone, int TasksFailed, long FinishedUnixMs) : ListEntry(Place)
 {
-    /// <summary>Its merge report, of which at most <see cref="MergeReport.ListedMax"/> tasks and attempts; null unless asked for.</summary>
+    /// <summary>
+    /// The merge report, truncated to <see cref="MergeReport.ListedMax"/> tasks and attempts. It is null unless requested.
+    /// </summary>
     public MergeReport? Merges { get; init; }
 
-    /// <summary>Null where it has no labels, no parent and no pause.</summary>
+    /// <summary>The labels, parent and pause state, or null if the workflow has none of them.</summary>
     public RunFacts? Facts { get; init; }
 
-    /// <summary>Null unless asked for.</summary>
+    /// <summary>Further details, or null unless they were requested.</summary>
     public RunDetails? Details { get; init; }
 
-    /// <summary>It has the input only where details were asked for.</summary>
+    /// <summary>The workflow's activity and key. The summary of the input is included only if details were requested.</summary>
     internal RunBrief? Brief { get; init; }
 }

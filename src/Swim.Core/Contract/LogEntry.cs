@@ -5,24 +5,24 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Something that an attempt logged or printed; may have several lines.</summary>
-/// <param name="UnixMs">When it reached the executor, by that node's clock.</param>
-/// <param name="Level">Such as <c>info</c> or <c>stderr</c>; at most <see cref="LevelBytesMax"/>.</param>
-/// <param name="Text">At most <see cref="TextBytesMax"/>.</param>
+/// <summary>A message that an attempt logged or printed. It can have several lines.</summary>
+/// <param name="UnixMs">The time at which the message reached the executor, by that node's clock.</param>
+/// <param name="Level">The log level or stream, such as <c>info</c> or <c>stderr</c>, in at most <see cref="LevelBytesMax"/> bytes.</param>
+/// <param name="Text">The message, in at most <see cref="TextBytesMax"/> bytes.</param>
 public sealed record LogEntry(long UnixMs, string Level, string Text)
 {
-    /// <summary>Bytes of a text.</summary>
+    /// <summary>The size limit for <c>Text</c>, in bytes.</summary>
     public const int TextBytesMax = 8 * 1024;
 
-    /// <summary>Bytes of a level.</summary>
+    /// <summary>The size limit for <c>Level</c>, in bytes.</summary>
     public const int LevelBytesMax = 16;
 
-    /// <summary>So much of the end of an attempt's log is kept.</summary>
+    /// <summary>The number of bytes that are kept from the end of an attempt's log.</summary>
     public const int OfAttemptBytes = 64 * 1024;
 
     private const int FrameBytes = 14;
 
-    /// <summary>How much it takes when it is stored.</summary>
+    /// <summary>The entry's size when it is stored.</summary>
     internal int Bytes => FrameBytes + Encoding.UTF8.GetByteCount(Level) + Encoding.UTF8.GetByteCount(Text);
 
     internal static void Write(ref MessagePackWriter writer, LogEntry entry)
@@ -37,12 +37,12 @@ public sealed record LogEntry(long UnixMs, string Level, string Text)
         new LogEntry(from.ReadInt64(), from.ReadText(LevelBytesMax), from.ReadText(TextBytesMax)));
 }
 
-/// <summary>Show the log of an attempt.</summary>
-/// <param name="Namespace">Must be the one the workflow was submitted to.</param>
-/// <param name="Id">Which workflow.</param>
+/// <summary>Reads the log of an attempt. The reply is <c>LogsShown</c>.</summary>
+/// <param name="Namespace">The namespace to which the workflow was submitted.</param>
+/// <param name="Id">The workflow's ID.</param>
 /// <param name="Task">The task's name.</param>
-/// <param name="Attempt">From 1, within the task's generation; 0 for the latest.</param>
-/// <param name="From">The number of the first entry to show, from 0.</param>
+/// <param name="Attempt">The attempt number within the task's generation, starting at 1, or 0 for the latest attempt.</param>
+/// <param name="From">The zero-based number of the first entry to return.</param>
 public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, int Attempt, long From) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => true;
@@ -60,9 +60,11 @@ public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, i
         static (ref from, space, id) => new(space, id, from.ReadText(), from.ReadIndex(), from.ReadCount(long.MaxValue)));
 }
 
-/// <summary>The log of an attempt.</summary>
-/// <param name="Task">Its task, with the whole output. Of the attempts without a result it has only this one.</param>
-/// <param name="Attempt">Which attempt; 0 where none has begun.</param>
-/// <param name="Entries">In their order.</param>
-/// <param name="Next">The number of the entry that follows them; 0 where none was ever stored.</param>
+/// <summary>The reply to a <c>LogsCommand</c>: the log of one attempt.</summary>
+/// <param name="Task">
+/// The attempt's task, with its complete output. Its list of attempts without a result contains at most this attempt.
+/// </param>
+/// <param name="Attempt">The attempt number, or 0 if no attempt has started.</param>
+/// <param name="Entries">The log entries, in order.</param>
+/// <param name="Next">The number of the entry that follows these entries, or 0 if no entry was ever stored.</param>
 public sealed record LogsShown(TaskView Task, int Attempt, IReadOnlyList<LogEntry> Entries, long Next) : Reply;

@@ -3,7 +3,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Say which workflow has an idempotency key. Answered with <see cref="Found"/>.</summary>
+/// <summary>Looks up the workflow that has an idempotency key. The reply is <see cref="Found"/>.</summary>
 public sealed record FindCommand(string Namespace, string Key) : BucketCommand
 {
     internal const int Level = 3;
@@ -12,7 +12,7 @@ public sealed record FindCommand(string Namespace, string Key) : BucketCommand
 
     internal override int OwnerLevel => Level;
 
-    /// <summary>The first half of the ID of every workflow with this key.</summary>
+    /// <summary>The placement hash of the key, which is the first half of the ID of every workflow with this key.</summary>
     internal ulong Place => WorkflowId.PlaceOf(Namespace, Key);
 
     internal override int Bucket => Buckets.BucketOf(Place);
@@ -23,18 +23,20 @@ public sealed record FindCommand(string Namespace, string Key) : BucketCommand
         1, static (ref to, find) => to.Write(find.Key), static (ref from, space, _) => new(space, from.ReadText(1_024)));
 }
 
-/// <summary>The workflow that has a key.</summary>
+/// <summary>The reply to a <c>FindCommand</c>: the ID of the workflow that has the key.</summary>
 public sealed record Found(WorkflowId Id) : Reply
 {
     internal static WireForm<Found> Form =>
         new(2, static (ref to, found) => to.WriteIdFields(found.Id), static (ref from) => new(from.ReadIdFields()));
 }
 
-/// <summary>Show what a workflow, or an attempt of one of its tasks, was given. Answered with <see cref="InputShown"/>.</summary>
-/// <param name="Namespace">Must be the one the workflow was submitted to.</param>
-/// <param name="Id">Which workflow.</param>
-/// <param name="Task">The task's name; empty for the workflow.</param>
-/// <param name="Attempt">From 1, within the task's generation; 0 for the latest.</param>
+/// <summary>
+/// Reads the input of a workflow, or the arguments of an attempt of one of its tasks. The reply is <see cref="InputShown"/>.
+/// </summary>
+/// <param name="Namespace">The namespace to which the workflow was submitted.</param>
+/// <param name="Id">The workflow's ID.</param>
+/// <param name="Task">The task's name, or an empty string to read the workflow's input.</param>
+/// <param name="Attempt">The attempt number within the task's generation, starting at 1, or 0 for the latest attempt.</param>
 public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, int Attempt) : WorkflowCommand(Namespace, Id)
 {
     internal const int Level = 3;
@@ -53,11 +55,11 @@ public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, 
         static (ref from, space, id) => new(space, id, from.ReadText(), from.ReadIndex()));
 }
 
-/// <summary>What a workflow or an attempt was given, as canonical JSON. What was not asked for is empty.</summary>
-/// <param name="Input">Of the workflow.</param>
-/// <param name="Definition">Of the workflow.</param>
-/// <param name="Arguments">Of the attempt, with each secret as its name.</param>
-/// <param name="Attempt">Which attempt; 0 where none has begun.</param>
+/// <summary>The reply to an <c>InputCommand</c>. All values are canonical JSON, and values that weren't requested are empty.</summary>
+/// <param name="Input">The workflow's input.</param>
+/// <param name="Definition">The workflow's definition.</param>
+/// <param name="Arguments">The attempt's arguments, in which each secret appears only by name.</param>
+/// <param name="Attempt">The attempt number, or 0 if no attempt has started.</param>
 public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Arguments, int Attempt)
     : Reply
 {

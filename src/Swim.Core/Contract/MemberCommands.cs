@@ -3,9 +3,11 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Take a member off the ring for good.</summary>
-/// <param name="Node">Which: Dead or Left, as who serves this sees it.</param>
-/// <param name="Force">Also where most members cannot be reached.</param>
+/// <summary>
+/// Removes a member from the hash ring permanently, so that its buckets get other owners. The reply is <c>MemberRemoved</c>.
+/// </summary>
+/// <param name="Node">The member to remove. The node that serves the command must consider it dead, or know that it has left.</param>
+/// <param name="Force">True to remove the member even if a majority of the members is unreachable.</param>
 public sealed record RemoveMemberCommand(NodeId Node, bool Force) : SystemCommand
 {
     internal override bool IsRead => false;
@@ -22,8 +24,11 @@ public sealed record RemoveMemberCommand(NodeId Node, bool Force) : SystemComman
         static (ref from, _, _) => new(from.ReadNode(), from.ReadBoolean()));
 }
 
-/// <summary>From now on the cluster uses that language level. Given by a node before the first command that needs it.</summary>
-/// <param name="Level">At least 1.</param>
+/// <summary>
+/// Raises the cluster's language level, the feature version that every member must support from then on. A node sends this command before
+/// the first command that needs the level. The reply is <c>LevelAccepted</c>.
+/// </summary>
+/// <param name="Level">The new level, which is at least 1.</param>
 public sealed record RaiseLevelCommand(int Level) : SystemCommand
 {
     internal override bool IsRead => false;
@@ -39,13 +44,13 @@ public sealed record RaiseLevelCommand(int Level) : SystemCommand
             new(from.ReadInt32() is > 0 and var level ? level : throw new MessagePackSerializationException("No language level.")));
 }
 
-/// <summary>A member is removed.</summary>
-/// <param name="Node">Which.</param>
-/// <param name="Epoch">Up to which of its boot counters.</param>
-/// <param name="Existing">True when it was before.</param>
-/// <param name="Acked">How durable that is.</param>
-/// <param name="Reachable">How many members could be reached.</param>
-/// <param name="Members">Of how many on the ring, the removed one among them.</param>
+/// <summary>The reply to a <c>RemoveMemberCommand</c>, which confirms the removal.</summary>
+/// <param name="Node">The removed member.</param>
+/// <param name="Epoch">The last epoch (start number) of the member that the removal covers.</param>
+/// <param name="Existing">True if the member had already been removed.</param>
+/// <param name="Acked">How durable the removal is.</param>
+/// <param name="Reachable">The number of members that were reachable.</param>
+/// <param name="Members">The number of members on the ring, including the removed one.</param>
 public sealed record MemberRemoved(NodeId Node, ulong Epoch, bool Existing, AckLevel Acked, int Reachable, int Members) : Reply
 {
     internal static WireForm<MemberRemoved> Form => new(
@@ -63,9 +68,9 @@ public sealed record MemberRemoved(NodeId Node, ulong Epoch, bool Existing, AckL
             new(from.ReadNode(), from.ReadUInt64(), from.ReadBoolean(), (AckLevel)from.ReadByte(), from.ReadInt32(), from.ReadInt32()));
 }
 
-/// <summary>The cluster uses that language level.</summary>
-/// <param name="Level">As asked for.</param>
-/// <param name="Acked">How durable that is.</param>
+/// <summary>The reply to a <c>RaiseLevelCommand</c>, which confirms that the cluster uses the level.</summary>
+/// <param name="Level">The requested level.</param>
+/// <param name="Acked">How durable the change is.</param>
 public sealed record LevelAccepted(int Level, AckLevel Acked) : Reply
 {
     internal static WireForm<LevelAccepted> Form => new(

@@ -5,102 +5,113 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// What a workflow shows of having been worked on in two places at once: during a split, or while a node was taken for dead. Derived from
-/// its cells alone, so that every replica with equal cells shows the same.
+/// Reports the conflicts that arose because two parts of the cluster worked on a workflow at once, either during a partition or while a
+/// node was mistaken for dead. If a task finished twice, one outcome wins the merge and replaces the other. The report is derived only from
+/// the workflow's replicated state, so equal replicas produce the same report.
 /// </summary>
-/// <param name="Tasks">Which tasks had more than one end; by task and generation.</param>
-/// <param name="Consumers">Which attempts were given a result that no longer is the winner; by task, generation, attempt.</param>
-/// <param name="SupersededBy">The workflow that has its idempotency key, where both were submitted; else null.</param>
-/// <param name="LatestUnixMs">The stamp of the latest run told of, or of the cancel that yielded the key: the cluster merged after it.</param>
-/// <param name="TaskCount">How many tasks there are to tell of, also where <see cref="Tasks"/> was cut.</param>
-/// <param name="ConsumerCount">How many attempts, also where <see cref="Consumers"/> was cut.</param>
+/// <param name="Tasks">The tasks that had more than one outcome, ordered by task and generation.</param>
+/// <param name="Consumers">The attempts that received a result that was later replaced, ordered by task, generation and attempt.</param>
+/// <param name="SupersededBy">
+/// The workflow that kept the idempotency key, if two workflows were submitted with it. It is null otherwise.
+/// </param>
+/// <param name="LatestUnixMs">
+/// The time of the latest reported task run, or of the cancellation that gave up the key. The cluster merged after this time.
+/// </param>
+/// <param name="TaskCount">The total number of affected tasks, even if <see cref="Tasks"/> is truncated.</param>
+/// <param name="ConsumerCount">The total number of affected attempts, even if <see cref="Consumers"/> is truncated.</param>
 public sealed record MergeReport(
     IReadOnlyList<TaskMerge> Tasks, IReadOnlyList<FedConsumer> Consumers, WorkflowId? SupersededBy, long LatestUnixMs, int TaskCount, int ConsumerCount)
 {
-    /// <summary>Most tasks, and most attempts, that are shown with their workflow.</summary>
+    /// <summary>The maximum number of tasks, and of attempts, that are reported in the view of one workflow.</summary>
     public const int ShownMax = 1_000;
 
-    /// <summary>Most tasks, and most attempts, that are shown of a workflow in a list.</summary>
+    /// <summary>The maximum number of tasks, and of attempts, that are reported for a workflow in a list.</summary>
     public const int ListedMax = 10;
 
-    /// <summary>Most inputs that are named of one attempt, and most runs of one task.</summary>
+    /// <summary>The maximum number of inputs that are listed for one attempt, and of runs that are listed for one task.</summary>
     public const int NamedMax = 16;
 
-    /// <summary>True when there is nothing to tell.</summary>
+    /// <summary>True if there is nothing to report.</summary>
     public bool IsEmpty => TaskCount == 0 && ConsumerCount == 0 && SupersededBy is null && Fork is null;
 
-    /// <summary>It is null unless the history of a workflow method has forked.</summary>
+    /// <summary>The conflicting branches, if the journal of a workflow method has forked. It is null otherwise.</summary>
     internal ForkReport? Fork { get; init; }
 
-    /// <summary>The first so many tasks and attempts; the counts stay.</summary>
+    /// <summary>Returns the report with each list truncated to <c>max</c> entries. The total counts don't change.</summary>
     public MergeReport Cut(int max) => Tasks.Count <= max && Consumers.Count <= max && Fork is null
         ? this
         : this with { Tasks = [.. Tasks.Take(max)], Consumers = [.. Consumers.Take(max)], Fork = Fork?.Cut(max) };
 }
 
-/// <summary>A task of which more than one run came to an end in a generation, or whose end replaced those of earlier ones.</summary>
-/// <param name="Task">Its name within the workflow.</param>
-/// <param name="Generation">Which generation.</param>
-/// <param name="Why">What made the first run win over the second.</param>
-/// <param name="IsSameResult">True when all that succeeded gave the same.</param>
-/// <param name="Runs">At least two; the winner first, then in the order in which they would win.</param>
+/// <summary>
+/// Describes a task that finished more than once in one generation, or whose outcome replaced the outcomes of earlier generations.
+/// </summary>
+/// <param name="Task">The task's name within the workflow.</param>
+/// <param name="Generation">The task's generation, which counts how often it was reopened.</param>
+/// <param name="Why">The reason why the first entry of <c>Runs</c> wins over the second.</param>
+/// <param name="IsSameResult">True if all successful runs returned the same result.</param>
+/// <param name="Runs">At least two runs, in order of precedence. The first is the winner.</param>
 public sealed record TaskMerge(string Task, int Generation, WinReason Why, bool IsSameResult, IReadOnlyList<TaskRun> Runs);
 
-/// <summary>One run of a task.</summary>
-/// <param name="Attempt">From 1 within the generation.</param>
-/// <param name="Executor">Who ran it.</param>
-/// <param name="CommittedBy">Which owner wrote its end.</param>
-/// <param name="Timestamp">When, by that owner's clock.</param>
-/// <param name="IsSuccess">Whether it succeeded.</param>
-/// <param name="ResultHash">A hash of what it gave; 0 where it failed.</param>
-/// <param name="ErrorCode">Why it failed; empty where it succeeded.</param>
+/// <summary>Describes one of the competing runs of a task.</summary>
+/// <param name="Attempt">The attempt number within the generation, starting at 1.</param>
+/// <param name="Executor">The node that ran the attempt.</param>
+/// <param name="CommittedBy">The owner that stored the outcome.</param>
+/// <param name="Timestamp">The time at which the outcome was stored, by that owner's clock.</param>
+/// <param name="IsSuccess">True if the attempt succeeded.</param>
+/// <param name="ResultHash">A hash of the result, or 0 if the attempt failed.</param>
+/// <param name="ErrorCode">The error code, or an empty string if the attempt succeeded.</param>
 public sealed record TaskRun(
     int Attempt, NodeId Executor, NodeId CommittedBy, HlcTimestamp Timestamp, bool IsSuccess, ulong ResultHash, string ErrorCode)
 {
-    /// <summary>The task's home, where the executor took it from there; else none.</summary>
+    /// <summary>The task's preferred (home) node, if another node ran it instead. It is <c>NodeId.None</c> otherwise.</summary>
     public NodeId StolenFrom { get; init; }
 }
 
-/// <summary>Why one run wins over another: the first of these in which they differ.</summary>
+/// <summary>
+/// The reason why one run of a task wins over another. The criteria are compared in this order, and the first difference decides.
+/// </summary>
 public enum WinReason : byte
 {
-    /// <summary>It succeeded and the other did not; or the other is a skip, or of an earlier generation.</summary>
+    /// <summary>The winner succeeded and the other run didn't, or the other is a skip or belongs to an earlier generation.</summary>
     Rank = 1,
 
-    /// <summary>Its end was written earlier.</summary>
+    /// <summary>The winner's outcome was stored earlier.</summary>
     Earlier = 2,
 
-    /// <summary>At the same stamp, by a node with a lower id.</summary>
+    /// <summary>The timestamps are equal, and the winner was stored by the node with the lower ID.</summary>
     Node = 3,
 
-    /// <summary>By the same node at the same stamp, its attempt has the lower number.</summary>
+    /// <summary>The timestamps and nodes are equal, and the winner has the lower attempt number.</summary>
     Attempt = 4,
 }
 
-/// <summary>An attempt that was given a result which no longer is the winner.</summary>
-/// <param name="Task">Its task's name.</param>
-/// <param name="Generation">Its generation.</param>
-/// <param name="Attempt">From 1 within it.</param>
-/// <param name="Executor">Who ran it.</param>
-/// <param name="Inputs">Names of the tasks whose results changed.</param>
-/// <param name="Answer">What came of it.</param>
+/// <summary>Describes an attempt that received another task's result, which a merge has since replaced.</summary>
+/// <param name="Task">The name of the attempt's task.</param>
+/// <param name="Generation">The task's generation.</param>
+/// <param name="Attempt">The attempt number within the generation, starting at 1.</param>
+/// <param name="Executor">The node that ran the attempt.</param>
+/// <param name="Inputs">The names of the tasks whose results changed.</param>
+/// <param name="Answer">What happened to the attempt as a consequence.</param>
 public sealed record FedConsumer(string Task, int Generation, int Attempt, NodeId Executor, IReadOnlyList<string> Inputs, FlipAnswer Answer);
 
-/// <summary>What comes of an attempt that was given a result which no longer is the winner.</summary>
+/// <summary>What happens to an attempt after a merge has replaced a result that it received.</summary>
 public enum FlipAnswer : byte
 {
-    /// <summary>Its end stands, flagged: <c>on_winner_change: accept</c>, or the workflow was being cancelled.</summary>
+    /// <summary>
+    /// The attempt's outcome is kept and flagged, because of <c>on_winner_change: accept</c> or because the workflow was being cancelled.
+    /// </summary>
     Accepted = 1,
 
-    /// <summary>Its task runs again.</summary>
+    /// <summary>The task runs again.</summary>
     Rerun = 2,
 
-    /// <summary>Its task FAILED with WINNER_CHANGED.</summary>
+    /// <summary>The task failed with WINNER_CHANGED.</summary>
     Failed = 3,
 
-    /// <summary>Its end does not stand for another reason: another run won, or it was lost.</summary>
+    /// <summary>The attempt's outcome doesn't count for an unrelated reason: another run won, or the attempt was lost.</summary>
     Discarded = 4,
 
-    /// <summary>The planner has not answered yet.</summary>
+    /// <summary>The planner hasn't decided yet.</summary>
     Open = 5,
 }

@@ -1,6 +1,9 @@
 namespace Swim.Core.Contract;
 
-/// <summary>The number with which each <see cref="PeerMessage"/> begins. A number is never used again for another one.</summary>
+/// <summary>
+/// The type number at the start of each encoded <see cref="PeerMessage"/>, which tells the receiving node how to decode the rest. The gaps
+/// are intentional, because a number is never reused for another message.
+/// </summary>
 internal enum MessageType : byte
 {
     PushCells = 1,

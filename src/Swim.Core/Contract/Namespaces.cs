@@ -3,23 +3,23 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>What a namespace may have in the whole cluster; 0 is no limit.</summary>
+/// <summary>The cluster-wide quotas of a namespace, which are checked when a workflow is submitted. A value of 0 means no limit.</summary>
 /// <param name="Name">The namespace.</param>
-/// <param name="Workflows">Top-level workflows that have not ended.</param>
-/// <param name="Queued">Tasks that have not started.</param>
-/// <param name="Rate">Submissions within the period.</param>
-/// <param name="PeriodMs">That period.</param>
+/// <param name="Workflows">The maximum number of unfinished top-level workflows.</param>
+/// <param name="Queued">The maximum number of tasks that haven't started.</param>
+/// <param name="Rate">The maximum number of submissions in each period.</param>
+/// <param name="PeriodMs">The length of the period for <c>Rate</c>, in milliseconds.</param>
 public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queued = 0, long Rate = 0, long PeriodMs = 0)
 {
-    /// <summary>Namespaces with limits. Every member keeps them all.</summary>
+    /// <summary>The maximum number of namespaces with limits. Every member stores all of them.</summary>
     public const int CountMax = 1_000;
 
-    /// <summary>The language level that has them.</summary>
+    /// <summary>The language level that introduced namespace limits.</summary>
     internal const int Level = 2;
 
     internal bool IsAny => Workflows > 0 || Queued > 0 || Rate > 0;
 
-    /// <summary>The bucket whose first active owner keeps the namespace's count.</summary>
+    /// <summary>Returns the bucket whose first acting owner tracks the namespace's usage.</summary>
     internal static int BucketOf(string name) => Buckets.BucketOf(StableHash.Of(name));
 
     internal static NamespaceLimits Read(ref MessagePackReader reader) => reader.ReadFields(5, static (ref from) =>
@@ -37,7 +37,10 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
     }
 }
 
-/// <summary>Show the namespaces that have limits; first set those of one, unless <paramref name="Set"/> is null.</summary>
+/// <summary>
+/// Lists the namespaces that have limits. If <paramref name="Set"/> isn't null, the command first stores those limits. The reply is
+/// <c>NamespacesShown</c>.
+/// </summary>
 public sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
 {
     internal override bool IsRead => Set is null;
@@ -52,7 +55,7 @@ public sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
         static (ref from, _, _) => new(from.ReadOptional(NamespaceLimits.Read)));
 }
 
-/// <summary>Ascending by name.</summary>
+/// <summary>The reply to a <c>NamespacesCommand</c>: the limits of all namespaces, sorted by name.</summary>
 public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
 {
     internal static WireForm<NamespacesShown> Form => new(
@@ -61,7 +64,10 @@ public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
         static (ref from) => new(from.ReadList(NamespaceLimits.Read)));
 }
 
-/// <summary>Count a new workflow of so many tasks against its namespace's limits. With a zero ID, only tell what is in use.</summary>
+/// <summary>
+/// Counts a new workflow with the given number of tasks against the limits of its namespace. The workflow's owner sends this command before
+/// it stores the workflow. With a zero ID, the command only reads the current usage.
+/// </summary>
 public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : BucketCommand
 {
     internal override bool IsRead => Id == default;
@@ -77,7 +83,7 @@ public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int
         static admit => (admit.Namespace, admit.Id));
 }
 
-/// <summary>What a namespace has: workflows that have not ended, and tasks that have not started.</summary>
+/// <summary>The current usage of a namespace: its unfinished workflows, and its tasks that haven't started.</summary>
 public sealed record NamespaceUse(long Workflows, long Queued) : Reply
 {
     internal static WireForm<NamespaceUse> Form => new(1, static (ref to, use) => use.Write(ref to), Read);
@@ -93,7 +99,10 @@ public sealed record NamespaceUse(long Workflows, long Queued) : Reply
     }
 }
 
-/// <summary>What the sender plans of a namespace, and the workflows that are new in that count, or have ended already.</summary>
+/// <summary>
+/// A planner's share of the usage of a namespace, which it sends to the nodes that track the total. <c>Counted</c> lists the workflows that
+/// are new in this share or have already finished, so that the receiver stops counting their admissions separately.
+/// </summary>
 public sealed record UsageReport(string Namespace, NamespaceUse Use, IReadOnlyList<WorkflowId> Counted) : PeerMessage
 {
     internal static WireForm<UsageReport> Form => new(

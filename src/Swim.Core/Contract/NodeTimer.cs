@@ -1,18 +1,22 @@
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// A timer as a value: the host gives it back unchanged when it is due. Nothing is ever cancelled; a core that no longer waits
-/// for it recognises the stale <paramref name="Token"/> and ignores it.
+/// Identifies a timer that a core (a state machine without a clock of its own) has set. The host passes the value back unchanged when the
+/// timer is due. Timers are never cancelled. Instead, the core ignores a timer whose <paramref name="Token"/> is outdated.
 /// </summary>
-/// <param name="Kind">Which of the core's timers this is; each core declares its own numbers.</param>
-/// <param name="Subject">What it is about: a sequence number, a node, a bucket.</param>
-/// <param name="Token">Distinguishes this setting from earlier ones of the same kind and subject.</param>
+/// <param name="Kind">The kind of timer. Each core defines its own numbers.</param>
+/// <param name="Subject">The item that the timer applies to, such as a sequence number, a node or a bucket.</param>
+/// <param name="Token">Distinguishes this timer from earlier timers with the same kind and subject.</param>
 public readonly record struct NodeTimer(int Kind, ulong Subject, long Token);
 
-/// <summary>Call the core back with <paramref name="Timer"/> once the monotonic clock reaches <paramref name="DueTicks"/>. Never held back for the log.</summary>
+/// <summary>
+/// Tells the host to pass <paramref name="Timer"/> back to the core when the monotonic clock reaches <paramref name="DueTicks"/>. Unlike
+/// messages, this output never waits for the log to be written.
+/// </summary>
 public sealed record SetTimer(NodeTimer Timer, long DueTicks) : Output;
 
 /// <summary>
-/// A fact for the operator: the host logs it and counts it. Each core's folder declares its own. Notices are never needed for correctness.
+/// The base type of the diagnostic events that a core reports for the host to log and count. Each area of the core declares its own
+/// notices. Correctness never depends on them.
 /// </summary>
 public abstract record Notice : Output;

@@ -5,17 +5,18 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// Something that is done to a workflow by hand. Answered with <see cref="Operated"/>, at the workflow's acknowledgement level.
+/// The base type of the manual operations on a workflow, such as retry, pause and delete. The reply is <see cref="Operated"/>, and is sent
+/// when the change is as durable as the workflow's submission requested.
 /// </summary>
 public abstract record OperateCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
 {
-    /// <summary>Bytes of <see cref="Reason"/>.</summary>
+    /// <summary>The size limit for <see cref="Reason"/>, in bytes.</summary>
     public const int ReasonBytesMax = 1_024;
 
-    /// <summary>The same ID is the same request: it is carried out once.</summary>
+    /// <summary>Identifies the request. Requests with the same ID are carried out only once.</summary>
     public string RequestId { get; init; } = "";
 
-    /// <summary>For the history.</summary>
+    /// <summary>The caller's note, which is shown in the workflow's history.</summary>
     public string Reason { get; init; } = "";
 
     internal override bool IsRead => false;
@@ -23,62 +24,67 @@ public abstract record OperateCommand(string Namespace, WorkflowId Id) : Workflo
     internal override int OwnerLevel => TaskFlow.Level;
 }
 
-/// <summary>Run tasks again: all that failed or were cancelled, unless <paramref name="Task"/> names one.</summary>
+/// <summary>Runs the task in <paramref name="Task"/> again. If it is empty, all failed and cancelled tasks run again.</summary>
 public sealed record RetryCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id)
 {
-    /// <summary>Also all that depend on the task.</summary>
+    /// <summary>True to also run all tasks that depend on the task again.</summary>
     public bool WithDependents { get; init; }
 
-    /// <summary>A new effect is wanted.</summary>
+    /// <summary>True to use a new idempotency key, so that the task's effect happens again.</summary>
     public bool NewKey { get; init; }
 
-    /// <summary>Only say which tasks it would be.</summary>
+    /// <summary>True to only list the tasks that would run again.</summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>True if a filter has selected the workflow. Such a retry leaves out work that is outdated.</summary>
+    /// <summary>True if a filter selected the workflow. A bulk retry skips workflows that are outdated, such as replaced jobs.</summary>
     internal bool IsBulk { get; init; }
 
     internal override int ClusterLevel => IsDryRun ? 0 : TaskFlow.Level;
 }
 
-/// <summary>Start nothing more in a workflow's tree, or go on.</summary>
+/// <summary>Pauses or resumes a workflow. While it is paused, no further task starts in the workflow or its children.</summary>
 public sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused) : OperateCommand(Namespace, Id)
 {
     internal override int ClusterLevel => TaskFlow.Level;
 }
 
-/// <summary>Delete a workflow that has ended, with its children.</summary>
+/// <summary>Deletes a finished workflow and its children.</summary>
 public sealed record DeleteCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
 
 /// <summary>
-/// Undo all effects of a workflow, even after its success; only those of one element where <paramref name="Task"/> names it.
+/// Compensates all effects of a workflow, even if it has succeeded. If <paramref name="Task"/> names a loop element, only the effects of
+/// that element are compensated.
 /// </summary>
 public sealed record RollbackCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id)
 {
     internal override int OwnerLevel => LanguageLevel.OfFailures;
 }
 
-/// <summary>Record that a person has settled the effects of a task, or the one with that key.</summary>
+/// <summary>
+/// Records that an operator has resolved effects manually, so that they need no compensation. <c>Task</c> is either the name of a task, or
+/// the idempotency key of one effect.
+/// </summary>
 public sealed record WaiveCommand(string Namespace, WorkflowId Id, string Task) : OperateCommand(Namespace, Id)
 {
     internal override int OwnerLevel => LanguageLevel.OfFailures;
 }
 
-/// <summary>Cancel a workflow, and start no rollback.</summary>
+/// <summary>Cancels a workflow without starting a rollback.</summary>
 public sealed record KeepEffectsCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id)
 {
     internal override int OwnerLevel => LanguageLevel.OfFailures;
 }
 
 /// <summary>
-/// It is done. Of a retry, rollback or waiver: the first <see cref="NamedMax"/> tasks by their paths, and how many there are.
+/// The reply to a successful manual operation. For a retry, rollback or waiver, <c>Tasks</c> has the paths of the first
+/// <see cref="NamedMax"/> affected tasks, and <c>Count</c> is their total number.
 /// </summary>
 public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int Count) : Reply
 {
-    /// <summary>Most of <see cref="Tasks"/>.</summary>
+    /// <summary>The maximum number of entries in <see cref="Tasks"/>.</summary>
     public const int NamedMax = 1_000;
 
-    /// <summary>What the caller should know before relying on it; else empty.</summary>
+    /// <summary>A caveat that the caller should know before relying on the operation, or an empty string.</summary>
     public string Warning { get; init; } = "";
 
     internal static WireForm<Operated> Form => new WireForm<Operated>(

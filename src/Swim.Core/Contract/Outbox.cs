@@ -1,28 +1,32 @@
 namespace Swim.Core.Contract;
 
-/// <summary>Something a core asks of its host. Each core's folder declares its own; the host matches on the type.</summary>
+/// <summary>
+/// The base type of the actions that a core asks its host to perform, such as sending a message or setting a timer. Each area of the core
+/// declares its own outputs, and the host dispatches on the type.
+/// </summary>
 public abstract record Output;
 
 /// <summary>
-/// What one call of a core asks of its host, in order. The host passes an empty one with every input, drains it after the call
-/// and clears it: a core never calls out. Owned by one loop; not safe for several threads.
+/// Collects the actions that a core (a state machine without I/O) requests during one call. A core never calls its host. Instead, the host
+/// passes an empty outbox with every input, performs the actions in order after the call, and clears the outbox. An outbox belongs to one
+/// loop, and isn't thread-safe.
 /// </summary>
 public sealed class Outbox
 {
     private readonly List<Output> _items = [];
 
-    /// <summary>The outputs in the order in which they were asked for.</summary>
+    /// <summary>The outputs, in the order in which they were added.</summary>
     public IReadOnlyList<Output> Items => _items;
 
-    /// <summary>Asks for one thing more.</summary>
+    /// <summary>Appends an output.</summary>
     public void Add(Output output) => _items.Add(output);
 
-    /// <summary>Asks to be called back with <paramref name="timer"/> at <paramref name="dueTicks"/> of the monotonic clock.</summary>
+    /// <summary>Requests a callback with <paramref name="timer"/> when the monotonic clock reaches <paramref name="dueTicks"/>.</summary>
     public void SetTimer(NodeTimer timer, long dueTicks) => _items.Add(new SetTimer(timer, dueTicks));
 
-    /// <summary>Tells the operator something; the host logs or counts it.</summary>
+    /// <summary>Reports a diagnostic event for the host to log or count.</summary>
     public void Notify(Notice notice) => _items.Add(notice);
 
-    /// <summary>Empties the box for the next call.</summary>
+    /// <summary>Removes all outputs before the next call.</summary>
     public void Clear() => _items.Clear();
 }

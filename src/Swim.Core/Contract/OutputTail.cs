@@ -4,27 +4,33 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>The end of what a program wrote: bytes as they came, in whatever encoding.</summary>
-/// <param name="StandardOutput">At most <see cref="BytesMax"/>.</param>
-/// <param name="StandardError">At most <see cref="BytesMax"/>.</param>
+/// <summary>
+/// The last bytes that a task's program wrote to stdout and stderr, without any decoding. They are kept to diagnose an attempt that failed
+/// or was stopped.
+/// </summary>
+/// <param name="StandardOutput">The end of stdout, at most <see cref="BytesMax"/> bytes.</param>
+/// <param name="StandardError">The end of stderr, at most <see cref="BytesMax"/> bytes.</param>
 public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMemory<byte> StandardError)
 {
-    /// <summary>Bytes of each stream: 16 KiB.</summary>
+    /// <summary>The size limit for each stream, 16 KiB.</summary>
     public const int BytesMax = 16 * 1024;
 
-    /// <summary>Bytes of all that is kept of one workflow; then those of older attempts of a task make room for the newest.</summary>
+    /// <summary>
+    /// The size limit for all output that is kept for one workflow. Beyond it, a task's newest attempt overwrites the output of its older
+    /// attempts.
+    /// </summary>
     public const int OfWorkflowBytesMax = 16 << 20;
 
-    /// <summary>A program that wrote nothing, or one of which nothing is kept.</summary>
+    /// <summary>The value for a program that wrote nothing, or whose output wasn't kept.</summary>
     public static readonly OutputTail Empty = new(default, default);
 
-    /// <summary>True when there is nothing to show.</summary>
+    /// <summary>True if both streams are empty.</summary>
     public bool IsEmpty => Length == 0;
 
-    /// <summary>Bytes of both.</summary>
+    /// <summary>The total size of both streams, in bytes.</summary>
     public int Length => StandardOutput.Length + StandardError.Length;
 
-    /// <summary><c>[stdout, stderr]</c>.</summary>
+    /// <summary>Encodes the streams as the MessagePack array <c>[stdout, stderr]</c>.</summary>
     public byte[] Encode()
     {
         var buffer = new ArrayBufferWriter<byte>(Length + 16);
@@ -36,7 +42,7 @@ public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMem
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads what <see cref="Encode"/> wrote; null on anything else.</summary>
+    /// <summary>Decodes the output of <see cref="Encode"/>. Returns null if the bytes are malformed.</summary>
     public static OutputTail? Decode(ReadOnlyMemory<byte> bytes)
     {
         try
@@ -56,7 +62,7 @@ public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMem
         var fields = reader.ReadArrayHeader();
         Malformed.Unless(fields >= 2, "there are two streams");
         var tail = new OutputTail(ReadEnd(ref reader), ReadEnd(ref reader));
-        // What a later version adds.
+        // Skip the fields that newer versions append.
         for (; fields > 2; fields--) Malformed.Skip(ref reader);
         return tail;
     }

@@ -2,7 +2,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Count the workflows of a namespace. It is gathered as a list is, and each owner's counts are one entry.</summary>
+/// <summary>
+/// Reads statistics about the workflows of a namespace, for the dashboard's overview. They are gathered from the owners like a list, in
+/// which each owner's counts form one entry.
+/// </summary>
 public sealed record OverviewCommand(string Namespace, BucketSet Buckets)
     : PageCommand(Namespace, ListPlace.Start, ListCommand.LimitMax, Buckets)
 {
@@ -14,49 +17,59 @@ public sealed record OverviewCommand(string Namespace, BucketSet Buckets)
         new Overview([.. entries.OfType<OverviewPart>()], hasMore, missing);
 }
 
-/// <summary>The counts of the owners that have answered. No bucket is in two of them.</summary>
+/// <summary>
+/// The reply to an <c>OverviewCommand</c>, with one part for each owner that responded. No bucket is counted in two parts.
+/// </summary>
 public sealed record Overview(IReadOnlyList<OverviewPart> Parts, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
 {
     internal override IReadOnlyList<ListEntry> Entries => Parts;
 }
 
-/// <summary>What one owner has counted among the top-level workflows of its buckets.</summary>
-/// <param name="FirstBucket">Tells it from the other parts.</param>
-/// <param name="LastSlot">The number of the last of <paramref name="Slots"/>, counted from 1970.</param>
-/// <param name="Slots">The recent past, oldest first.</param>
-/// <param name="Concerned">Workflows by concern, in the order of its bits.</param>
-/// <param name="Failures">The largest groups.</param>
-/// <param name="Tools">Those for which most tasks wait, and first those that nobody serves.</param>
-/// <param name="Namespaces">Others that have workflows.</param>
+/// <summary>One owner's statistics about the top-level workflows in its buckets.</summary>
+/// <param name="FirstBucket">The first bucket that this part covers, which distinguishes it from the other parts.</param>
+/// <param name="LastSlot">The number of the last interval in <paramref name="Slots"/>, counting intervals from 1970.</param>
+/// <param name="Slots">The counts for each recent time interval, oldest first. These slots are unrelated to task slots.</param>
+/// <param name="Concerned">The number of workflows with each <c>Concerns</c> flag, in the order of the bits.</param>
+/// <param name="Failures">The largest groups of failures.</param>
+/// <param name="Tools">The tools with the most waiting tasks. Tools that no worker serves come first.</param>
+/// <param name="Namespaces">The other namespaces that have workflows.</param>
 public sealed record OverviewPart(
     int FirstBucket, long LastSlot, IReadOnlyList<SlotTally> Slots, IReadOnlyList<int> Concerned, IReadOnlyList<FailureTally> Failures,
     IReadOnlyList<ToolTally> Tools, IReadOnlyList<string> Namespaces) : ListEntry(new ListPlace(default, new((ulong)FirstBucket, 0)))
 {
-    /// <summary>The length of a slot.</summary>
+    /// <summary>The length of a time interval in <c>Slots</c>, in milliseconds.</summary>
     public const long SlotMs = 15_000;
 
-    /// <summary>The slots cover 15 minutes.</summary>
+    /// <summary>The number of intervals, which together cover 15 minutes.</summary>
     public const int SlotCount = 60;
 
-    /// <summary>The bits of <see cref="Concerns"/> that owners of every version count. Further ones may follow them.</summary>
+    /// <summary>
+    /// The number of <see cref="Concerns"/> flags that owners of every version count. Newer owners may append more counts.
+    /// </summary>
     public const int ConcernCount = 5;
 
-    /// <summary>Of failures, tools and namespaces, each.</summary>
+    /// <summary>The maximum length of each of the lists of failures, tools and namespaces.</summary>
     public const int ListedMax = 100;
 
-    /// <summary>The open workflows by the number of their <see cref="RunActivity"/>. An owner below level 4 gives none.</summary>
+    /// <summary>
+    /// The number of unfinished workflows, indexed by <see cref="RunActivity"/>. It is empty if the owner is below language level 4.
+    /// </summary>
     internal IReadOnlyList<int> Activities { get; init; } = [];
 }
 
-/// <summary>The workflows that ended well in a slot, those that failed in it, and those that were open at its end.</summary>
+/// <summary>Counts the workflows that succeeded or failed during a time interval, and those that were unfinished at its end.</summary>
 public readonly record struct SlotTally(int Succeeded, int Failed, int Open)
 {
-    /// <summary>How many of the open ones were scheduled for later.</summary>
+    /// <summary>The number of unfinished workflows that were scheduled for later.</summary>
     internal int Scheduled { get; init; }
 }
 
-/// <summary>The workflows whose first failure has one tool and code, and the one of them that ended last.</summary>
+/// <summary>
+/// Counts the workflows whose first failure has the same tool and error code, and describes the failure of the one that finished last.
+/// </summary>
 public sealed record FailureTally(int Count, RunFailure Latest, long LatestUnixMs);
 
-/// <summary>The tasks of a tool that are ready or wait for their next attempt, and how many of them nobody can run.</summary>
+/// <summary>
+/// Counts a tool's tasks that are ready or waiting for their next attempt, and how many of them no node or worker can run.
+/// </summary>
 public sealed record ToolTally(string Tool, int Waiting, int Unserved);

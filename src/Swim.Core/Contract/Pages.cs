@@ -2,29 +2,32 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Show a page of a list. Every bucket may have a part of it, so it is gathered from many owners.</summary>
-/// <param name="Namespace">Of which namespace.</param>
-/// <param name="After">Where the page before ended.</param>
-/// <param name="Limit">At most so many entries.</param>
-/// <param name="Buckets">Only those of these buckets.</param>
+/// <summary>
+/// The base type of the commands that read a page of a list. Any bucket may contribute entries, so the page is gathered from many owners
+/// and merged.
+/// </summary>
+/// <param name="Namespace">The namespace to list.</param>
+/// <param name="After">The position at which the previous page ended.</param>
+/// <param name="Limit">The maximum number of entries.</param>
+/// <param name="Buckets">The buckets to search.</param>
 public abstract record PageCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets) : Command
 {
     internal override bool IsRead => true;
 
-    /// <summary>The answer that has these entries.</summary>
+    /// <summary>Creates this command's type of reply from the given entries.</summary>
     internal abstract PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing);
 }
 
-/// <summary>A page of a list.</summary>
-/// <param name="HasMore">True when more entries follow its last one.</param>
-/// <param name="Missing">The buckets for which nobody answered, or nobody who could know.</param>
+/// <summary>The base type of the replies to a <c>PageCommand</c>.</summary>
+/// <param name="HasMore">True if more entries follow this page.</param>
+/// <param name="Missing">The buckets that the page doesn't cover, because no node that has their data replied.</param>
 public abstract record PageReply(bool HasMore, BucketSet Missing) : Reply
 {
-    /// <summary>After which place the next page begins; null where there is none.</summary>
+    /// <summary>The position after which the next page starts, or null if there is no next page.</summary>
     public ListPlace? Next => HasMore && Entries is [.., var last] ? last.Place : null;
 
     internal abstract IReadOnlyList<ListEntry> Entries { get; }
 }
 
-/// <summary>Something in a list.</summary>
+/// <summary>The base type of the items in a list, such as workflows and schedules. <c>Place</c> is the item's sort position.</summary>
 public abstract record ListEntry(ListPlace Place);

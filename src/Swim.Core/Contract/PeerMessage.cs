@@ -2,43 +2,50 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>What one node's state or scheduling core says to another's.</summary>
+/// <summary>
+/// The base type of the messages between nodes, other than membership packets. The receiver passes a message either to its state core,
+/// which stores and plans workflows, or to its scheduler core, which runs attempts.
+/// </summary>
 public abstract record PeerMessage
 {
-    /// <summary>Which stream carries it: frames of one lane keep their order, lanes do not wait for each other.</summary>
+    /// <summary>The stream that carries the message. Messages in one lane stay in order, and one lane never waits for another.</summary>
     public virtual PeerLane Lane => PeerLane.State;
 
-    /// <summary>Which core of the receiver takes it.</summary>
+    /// <summary>True if the receiver's scheduler core handles the message, and false if its state core does.</summary>
     public virtual bool IsForScheduler => false;
 
     /// <summary>
-    /// True for the few kinds that each workflow causes: they may share a turn of the state core. Any other kind has a turn to itself,
-    /// and so may forget, drop or compare cells.
+    /// True if the message may share a turn (a batch of inputs with one log record) with other inputs. This applies to the few kinds of
+    /// messages that every workflow causes. Any other message gets its own turn, so its handler may purge, drop or compare cells.
     /// </summary>
     internal virtual bool JoinsTurn => false;
 }
 
-/// <summary>The streams between two nodes.</summary>
+/// <summary>Identifies one of the independent streams between two nodes.</summary>
 public enum PeerLane : byte
 {
-    /// <summary>Cells, repair, forwarded commands.</summary>
+    /// <summary>Carries replicated state, repair messages and forwarded commands.</summary>
     State = 0,
 
-    /// <summary>Credits, dispatches, results.</summary>
+    /// <summary>Carries slot credits, task dispatches and results.</summary>
     Tasks = 1,
 }
 
-/// <summary>Send <paramref name="Message"/> to <paramref name="To"/>, which may be this node itself. May be lost, never answered by the host.</summary>
+/// <summary>
+/// Tells the host to send <paramref name="Message"/> to the node <paramref name="To"/>, which may be the local node. The message may be
+/// lost, and the host never reports whether it arrived.
+/// </summary>
 public sealed record SendToPeer(NodeId To, PeerMessage Message) : Output;
 
 /// <summary>
-/// Append <paramref name="Record"/>, which tells of <paramref name="Buckets"/>, to the log; the core counts positions from 1 and is told by <c>OnPersisted</c>.
+/// Tells the host to append <paramref name="Record"/>, which affects <paramref name="Buckets"/>, to the write-ahead log. The core numbers
+/// the records from 1, and the host reports through <c>OnPersisted</c> which of them are on disk.
 /// </summary>
 public sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets) : Output
 {
-    /// <summary>True where a checkpoint is due after this record, however short the log is.</summary>
+    /// <summary>True if the host should write a checkpoint after this record, even if the log is still short.</summary>
     public bool WantsCheckpoint { get; init; }
 
-    /// <summary>How many of its cells this node has written.</summary>
+    /// <summary>The number of cells in the record that this node wrote itself, rather than received from other nodes.</summary>
     internal int OwnCells { get; init; }
 }

@@ -3,156 +3,182 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// Another node has seen writes of this node that this node knows nothing of: its disk is older than it was, as from a backup. It writes under
-/// another id from now on, and takes from the others what it lacks.
+/// Reports that a peer has seen writes from this node that this node doesn't have. The node's disk must have been reverted to an older
+/// state, such as a backup. The node switches to a new writer ID, and copies the missing data from its peers.
 /// </summary>
-/// <param name="Teller">Who had seen them.</param>
+/// <param name="Teller">The peer that had seen the writes.</param>
 public sealed record RollbackDetected(NodeId Teller) : Notice;
 
-/// <summary>This node, which plans the workflow, granted an attempt to an executor.</summary>
-/// <param name="Workflow">Whose task.</param>
-/// <param name="Task">Its name within the workflow.</param>
-/// <param name="Attempt">From 1.</param>
-/// <param name="Executor">Who is to run it.</param>
+/// <summary>Reports that this node, as the workflow's planner, assigned an attempt to an executor.</summary>
+/// <param name="Workflow">The task's workflow.</param>
+/// <param name="Task">The task's name within the workflow.</param>
+/// <param name="Attempt">The attempt number, starting at 1.</param>
+/// <param name="Executor">The node that will run the attempt.</param>
 /// <param name="Waited">
-/// How long it waited for a slot: since its last dependency ended, or its retry was due. By the stamps of the cells, so with their
-/// milliseconds and their nodes' clocks; zero where an attempt takes the place of a lost one.
+/// How long the task waited for a slot after its last dependency finished or its retry was due. The time is computed from stored
+/// timestamps, so it has millisecond precision and depends on the clocks of the nodes that wrote them. It is zero if the attempt replaces a
+/// lost one.
 /// </param>
 public sealed record TaskClaimed(WorkflowId Workflow, string Task, int Attempt, NodeId Executor, TimeSpan Waited) : Notice;
 
-/// <summary>This node wrote where a task stands; for a claim it gives <see cref="TaskClaimed"/> instead.</summary>
-/// <param name="Workflow">Whose task.</param>
-/// <param name="Task">Its name within the workflow.</param>
-/// <param name="Attempt">The attempt it is about, from 1; 0 where none was made.</param>
-/// <param name="State">Where it stands now.</param>
-/// <param name="Executor">The node of the attempt, or none.</param>
-/// <param name="ErrorCode">Why; empty when there is nothing to say.</param>
+/// <summary>
+/// Reports that this node stored a new state for a task. An assignment is reported with <see cref="TaskClaimed"/> instead.
+/// </summary>
+/// <param name="Workflow">The task's workflow.</param>
+/// <param name="Task">The task's name within the workflow.</param>
+/// <param name="Attempt">The attempt number, starting at 1, or 0 if no attempt was made.</param>
+/// <param name="State">The task's new state.</param>
+/// <param name="Executor">The node that ran the attempt, or <c>NodeId.None</c>.</param>
+/// <param name="ErrorCode">The error code that explains the state, or an empty string.</param>
 public sealed record TaskMoved(WorkflowId Workflow, string Task, int Attempt, TaskState State, NodeId Executor, string ErrorCode) : Notice;
 
-/// <summary>An attempt ended with its executor, or because that stopped it: the task runs again elsewhere unless that may not be.</summary>
-/// <param name="Workflow">Whose task.</param>
-/// <param name="Task">Its name within the workflow.</param>
-/// <param name="Attempt">Which one.</param>
-/// <param name="Executor">Who ran it.</param>
+/// <summary>
+/// Reports that an attempt ended without an outcome, because its executor failed or stopped it. The task runs again elsewhere, if its
+/// settings allow that.
+/// </summary>
+/// <param name="Workflow">The task's workflow.</param>
+/// <param name="Task">The task's name within the workflow.</param>
+/// <param name="Attempt">The attempt number.</param>
+/// <param name="Executor">The node that was running the attempt.</param>
 public sealed record AttemptLost(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice
 {
-    /// <summary>True where an orderly stop has interrupted it, which is not counted as a loss.</summary>
+    /// <summary>True if a graceful shutdown interrupted the attempt, which doesn't count as a loss.</summary>
     internal bool WasStopped { get; init; }
 }
 
-/// <summary>An attempt gave its slot to a task of a higher priority: its task waits again.</summary>
+/// <summary>Reports that an attempt gave up its slot to a task with a higher priority. Its task is queued again.</summary>
 public sealed record AttemptPreempted(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice;
 
-/// <summary>An attempt went to another executor than its task's home.</summary>
+/// <summary>Reports that an attempt was assigned to a node other than its task's preferred (home) node.</summary>
 public sealed record TaskStolen(WorkflowId Workflow, string Task, int Attempt, NodeId Executor, NodeId Home) : Notice;
 
-/// <summary>After a split two workflows had one idempotency key: this one is cancelled.</summary>
-/// <param name="Workflow">Which one is cancelled.</param>
-/// <param name="Holder">Which one keeps the key.</param>
+/// <summary>
+/// Reports that a workflow is cancelled because, after a partition healed, another workflow had the same idempotency key.
+/// </summary>
+/// <param name="Workflow">The cancelled workflow.</param>
+/// <param name="Holder">The workflow that keeps the key.</param>
 public sealed record KeyYielded(WorkflowId Workflow, WorkflowId Holder) : Notice;
 
 /// <summary>
-/// Another end of a task took the place of one that this node held for its end: two parts of the cluster had run it. Said by every owner
-/// that sees it, planner or not.
+/// Reports that a merge replaced a task's outcome on this node, because two parts of the cluster had both run the task. Every owner that
+/// sees the change reports it, not only the planner.
 /// </summary>
-/// <param name="Workflow">Whose task.</param>
-/// <param name="Task">Its name within the workflow.</param>
-/// <param name="From">The end that was shown.</param>
-/// <param name="FromExecutor">Who ran that attempt.</param>
-/// <param name="To">The end that wins.</param>
-/// <param name="Attempt">Its attempt.</param>
-/// <param name="ToExecutor">Who ran that attempt.</param>
+/// <param name="Workflow">The task's workflow.</param>
+/// <param name="Task">The task's name within the workflow.</param>
+/// <param name="From">The previous outcome.</param>
+/// <param name="FromExecutor">The node that produced the previous outcome.</param>
+/// <param name="To">The winning outcome.</param>
+/// <param name="Attempt">The number of the winning attempt.</param>
+/// <param name="ToExecutor">The node that ran the winning attempt.</param>
 public sealed record WinnerFlipped(WorkflowId Workflow, string Task, TaskState From, NodeId FromExecutor, TaskState To, int Attempt, NodeId ToExecutor) : Notice;
 
 /// <summary>
-/// A workflow that this node planned has come to its end. Said by whoever plans it then; where the planner changes at that moment two
-/// nodes may say it.
+/// Reports that a workflow has finished. Its planner reports this, so two nodes may both report it if the planner changes at that moment.
 /// </summary>
-/// <param name="Workflow">Which one.</param>
-/// <param name="State">A terminal state.</param>
+/// <param name="Workflow">The workflow's ID.</param>
+/// <param name="State">The final state.</param>
 public sealed record WorkflowEnded(WorkflowId Workflow, WorkflowState State) : Notice
 {
-    /// <summary>The length of its longest chain of stages or tasks.</summary>
+    /// <summary>The length of the workflow's longest chain of dependent stages or tasks.</summary>
     public int Stages { get; init; }
 
-    /// <summary>Since its submission.</summary>
+    /// <summary>The time since the workflow was submitted.</summary>
     public TimeSpan Took { get; init; }
 }
 
-/// <summary>A workflow was forgotten at the end of its retention. Said by who planned it.</summary>
-/// <param name="Workflow">Which one.</param>
-/// <param name="State">How it had ended.</param>
+/// <summary>Reports that a workflow was deleted because its retention period expired. Its planner reports this.</summary>
+/// <param name="Workflow">The workflow's ID.</param>
+/// <param name="State">The workflow's final state.</param>
 public sealed record WorkflowCollected(WorkflowId Workflow, WorkflowState State) : Notice;
 
-/// <summary>Another node offered a workflow that is unknown here and older than all that is: it was refused.</summary>
-/// <param name="Workflow">Which one.</param>
-/// <param name="From">Who holds it.</param>
+/// <summary>
+/// Reports that this node rejected a workflow from a peer. The workflow is unknown here and older than the bucket's low-water mark, so it
+/// has probably been deleted.
+/// </summary>
+/// <param name="Workflow">The workflow's ID.</param>
+/// <param name="From">The peer that still stores the workflow.</param>
 public sealed record WorkflowRefused(WorkflowId Workflow, NodeId From) : Notice;
 
-/// <summary>Every other home owner refuses a workflow that this node holds: it is kept aside here and shown to nobody.</summary>
-/// <param name="Workflow">Which one.</param>
+/// <summary>
+/// Reports that this node has quarantined a workflow, and hides it from clients, because every other home owner rejects it.
+/// </summary>
+/// <param name="Workflow">The workflow's ID.</param>
 public sealed record WorkflowSetAside(WorkflowId Workflow) : Notice;
 
-/// <summary>Clusters that had each stored work have become one, and merge all of it.</summary>
+/// <summary>Reports that clusters that each had stored workflows have become one cluster, and are merging all their data.</summary>
 internal sealed record ClustersJoined : Notice;
 
-/// <summary>This node cannot forget: some member was not heard of for more than twice the grace. Said once, and again after it had caught up.</summary>
-/// <param name="Lag">How far the horizon is behind.</param>
+/// <summary>
+/// Reports that this node can't delete expired workflows, because it has received nothing from some member for more than twice the grace
+/// period. The notice is repeated only if the node catches up and then falls behind again.
+/// </summary>
+/// <param name="Lag">The age of the horizon, which is the time up to which this node has received all members' writes.</param>
 public sealed record FloorLagging(TimeSpan Lag) : Notice;
 
-/// <summary>A circuit breaker of this planner has another state.</summary>
+/// <summary>Reports that one of this planner's circuit breakers has changed its state.</summary>
 public sealed record BreakerMoved(string Namespace, string Category, BreakerState State) : Notice;
 
-/// <summary>The same for the breaker of a worker at this node, for one of its pools.</summary>
+/// <summary>Reports that the circuit breaker for one pool of a worker that is connected to this node has changed its state.</summary>
 public sealed record WorkerBreakerMoved(string Worker, string Pool, BreakerState State) : Notice;
 
-/// <summary>Whether a circuit breaker lets attempts through.</summary>
+/// <summary>The state of a circuit breaker, which determines whether attempts may start.</summary>
 public enum BreakerState
 {
-    /// <summary>All.</summary>
+    /// <summary>All attempts may start.</summary>
     Closed,
 
-    /// <summary>None.</summary>
+    /// <summary>No attempt may start.</summary>
     Open,
 
-    /// <summary>One at a time.</summary>
+    /// <summary>One attempt at a time may start, as a probe.</summary>
     HalfOpen,
 }
 
-/// <summary>An attempt has failed, whether or not it is retried.</summary>
+/// <summary>Reports that an attempt has failed, whether or not it will be retried.</summary>
 public sealed record AttemptFailed(string Tool, string Code) : Notice;
 
-/// <summary>An attempt or a top-level workflow has ended, as a span of a trace.</summary>
-/// <param name="Trace">The submitter's <c>traceparent</c>, then a space and its state; empty for none.</param>
+/// <summary>
+/// Reports that an attempt or a top-level workflow has finished, so that the host can record a span for distributed tracing.
+/// </summary>
+/// <param name="Trace">
+/// The submitter's W3C <c>traceparent</c>, followed by a space and its <c>tracestate</c>. It is empty if there is no trace context.
+/// </param>
 /// <param name="Workflow">The top-level workflow.</param>
-/// <param name="Name">The tool, or the workflow's name.</param>
-/// <param name="StartedUnixMs">By the clock of the executor, or of the submission.</param>
-/// <param name="EndedUnixMs">The same.</param>
-/// <param name="Failure">None after a success.</param>
+/// <param name="Name">The attempt's tool, or the workflow's name.</param>
+/// <param name="StartedUnixMs">
+/// The start time, by the executor's clock for an attempt. For a workflow, it is the time of the submission.
+/// </param>
+/// <param name="EndedUnixMs">The finish time, by the executor's clock for an attempt, and by the planner's clock for a workflow.</param>
+/// <param name="Failure">The failure, or <c>TaskFailure.None</c> after a success.</param>
 public sealed record SpanEnded(string Trace, WorkflowId Workflow, string Name, long StartedUnixMs, long EndedUnixMs, TaskFailure Failure)
     : Notice
 {
-    /// <summary>The path of the attempt's task; empty for a workflow.</summary>
+    /// <summary>The path of the attempt's task. It is empty for a workflow.</summary>
     public string Task { get; init; } = "";
 
-    /// <summary>From 1.</summary>
+    /// <summary>The attempt number, starting at 1.</summary>
     public int Attempt { get; init; }
 
-    /// <summary>Who ran it.</summary>
+    /// <summary>The node that ran the attempt.</summary>
     public NodeId Executor { get; init; }
 }
 
-/// <summary>A stage has ended so long after its start.</summary>
+/// <summary>Reports that a stage of a workflow has finished, and how long it took.</summary>
 public sealed record StageEnded(string Stage, TimeSpan Took) : Notice;
 
-/// <summary>The first undo of a saga was claimed: of the workflow, or of the element with that path.</summary>
+/// <summary>
+/// Reports that the first compensation of a saga was assigned. <c>Element</c> is the path of the loop element that rolls back, or empty for
+/// the whole workflow.
+/// </summary>
 public sealed record RollbackBegun(WorkflowId Workflow, string Element) : Notice;
 
-/// <summary>The undo of a task has ended. The code is empty after a success.</summary>
+/// <summary>Reports that the compensation of a task has finished. <c>Code</c> is the error code, or empty after a success.</summary>
 public sealed record UndoEnded(WorkflowId Workflow, string Task, string Code) : Notice;
 
-/// <summary>Ready tasks wait for what no worker has served for five minutes. Said by their planner, and again each hour.</summary>
-/// <param name="Tool">What they need.</param>
-/// <param name="Count">How many of them this node plans.</param>
-/// <param name="Why">What is missing, in a sentence or two.</param>
+/// <summary>
+/// Reports that ready tasks need a tool that no worker has served for five minutes. Their planner reports this, and repeats it every hour.
+/// </summary>
+/// <param name="Tool">The tool that the tasks need.</param>
+/// <param name="Count">The number of such tasks that this node plans.</param>
+/// <param name="Why">A short message that says what is missing.</param>
 public sealed record TasksUnserved(string Tool, int Count, string Why) : Notice;

@@ -3,14 +3,17 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Says whether a namespace's tasks for one pool or handler may start, and how fast.</summary>
+/// <summary>
+/// An operator's setting that pauses or throttles a namespace's tasks for one worker pool or handler. Every member stores it, and planners
+/// check it before they start a task.
+/// </summary>
 /// <param name="Namespace">The namespace.</param>
-/// <param name="Name">A pool, or a handler as <c>pool:task</c>.</param>
+/// <param name="Name">The name of a pool, or of a handler as <c>pool:task</c>.</param>
 /// <param name="IsPaused">True if no task may start.</param>
-/// <param name="Rate">The rate limit under which it was resumed, such as <c>100/1m</c>. It is empty if there is none.</param>
+/// <param name="Rate">The rate limit with which the pool was resumed, such as <c>100/1m</c>. It is empty if there is none.</param>
 /// <param name="Reason">The operator's note.</param>
 /// <param name="By">The operator's name. It is empty without TLS.</param>
-/// <param name="SinceUnixMs">When it was requested.</param>
+/// <param name="SinceUnixMs">The time at which the change was requested.</param>
 internal sealed record PoolPause(
     string Namespace, string Name, bool IsPaused, string Rate = "", string Reason = "", string By = "", long SinceUnixMs = 0)
 {
@@ -32,7 +35,7 @@ internal sealed record PoolPause(
             from.ReadText(TextBytesMax), from.ReadText(TextBytesMax), from.ReadBoolean(), from.ReadText(TextBytesMax),
             from.ReadText(TextBytesMax), from.ReadText(TextBytesMax), from.ReadCount()));
 
-    /// <summary>False once it has been resumed without a rate limit.</summary>
+    /// <summary>True while the pool is paused or throttled. It is false once the pool has been resumed without a rate limit.</summary>
     public bool IsActive => IsPaused || Rate.Length > 0;
 }
 
@@ -52,7 +55,9 @@ internal sealed record PoolPausesCommand(string Namespace, PoolPause? Set = null
     internal override int ClusterLevel => IsRead ? 0 : OwnerLevel;
 }
 
-/// <summary>The pauses that were active before the command, and how durable its change is.</summary>
+/// <summary>
+/// The reply to a <c>PoolPausesCommand</c>: the pauses that were active before the command, and how durable its change is.
+/// </summary>
 internal sealed record PoolPausesShown(IReadOnlyList<PoolPause> Active, AckLevel Acked) : Reply
 {
     internal static WireForm<PoolPausesShown> Form => new(

@@ -3,20 +3,20 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Who gave a command, as the node that took it has verified.</summary>
-/// <param name="Name">For people; empty where nobody had to prove anything.</param>
-/// <param name="GrantsText">As <see cref="Primitives.Grants"/> writes them.</param>
+/// <summary>The caller of a command, as authenticated by the node that received the command.</summary>
+/// <param name="Name">The caller's display name. It is empty if no authentication was required.</param>
+/// <param name="GrantsText">The caller's permissions, in the text format of <see cref="Primitives.Grants"/>.</param>
 public sealed record Principal(string Name, string GrantsText)
 {
     /// <summary>
-    /// Nodes from this language level on read the messages that name one. The cluster's level does not rise for it: older nodes are
-    /// sent those messages without, and keep the cells unread.
+    /// The language level from which nodes can read messages that contain a principal. Using principals doesn't raise the cluster's level,
+    /// because older nodes receive those messages without the principal, and store the related cells without reading them.
     /// </summary>
     public const int Level = 2;
 
     private const int TextBytesMax = 1_024;
 
-    /// <summary>What it was allowed at that time.</summary>
+    /// <summary>The permissions that the caller had at the time of the command.</summary>
     public Grants Grants => Grants.Of(GrantsText);
 
     internal void Write(ref MessagePackWriter writer) => writer.WriteTexts([Name, GrantsText]);
@@ -25,7 +25,9 @@ public sealed record Principal(string Name, string GrantsText)
         reader.ReadFields(2, static (ref from) => new Principal(from.ReadText(TextBytesMax), from.ReadText(TextBytesMax)));
 }
 
-/// <summary>Refuse the token with that ID from now on, on every member.</summary>
+/// <summary>
+/// Revokes the access token with the given ID, so that every member rejects it from now on. The reply is <c>TokenRevoked</c>.
+/// </summary>
 public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
 {
     internal override bool IsRead => false;
@@ -38,7 +40,7 @@ public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
         static (ref from, _, _) => new(from.ReadUInt64()));
 }
 
-/// <summary>A token is revoked; <paramref name="Acked"/> says how durable that is.</summary>
+/// <summary>The reply to a <c>RevokeTokenCommand</c>. <paramref name="Acked"/> says how durable the revocation is.</summary>
 public sealed record TokenRevoked(AckLevel Acked) : Reply
 {
     internal static WireForm<TokenRevoked> Form => new(

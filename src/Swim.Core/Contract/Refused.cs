@@ -2,40 +2,42 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>The command changed nothing.</summary>
-/// <param name="Reason">The kind of refusal; the API maps it to a gRPC status.</param>
-/// <param name="Code">Stable upper-case words for programs.</param>
-/// <param name="Message">For people: what is wrong and what to do.</param>
+/// <summary>The reply to a command that was rejected, and therefore changed nothing.</summary>
+/// <param name="Reason">The kind of rejection, which the API maps to a gRPC status.</param>
+/// <param name="Code">A stable, uppercase error code for programs.</param>
+/// <param name="Message">A message for people that says what is wrong and what to do.</param>
 public sealed record Refused(RefusalReason Reason, string Code, string Message) : Reply
 {
-    /// <summary>When to try again, where that is known; zero else. Nodes of the first release are not told.</summary>
+    /// <summary>How long to wait before trying again, or zero if unknown. It isn't sent to nodes of the first release.</summary>
     public TimeSpan RetryAfter { get; init; }
 
-    /// <summary>Where an idempotency key is taken: the workflow that has it. Else null.</summary>
+    /// <summary>If the idempotency key is already in use, the workflow that has it. It is null otherwise.</summary>
     public WorkflowId? Holder { get; init; }
 
-    /// <summary>The ID with which a call that is out of order can be repeated, or null.</summary>
+    /// <summary>
+    /// If the call's ID was out of order among the calls with its job key, the ID with which to repeat the call. It is null otherwise.
+    /// </summary>
     internal CallId? Call { get; init; }
 
-    /// <summary>If the run of a workflow method has continued as a new run, the run at which to repeat the command.</summary>
+    /// <summary>If a workflow method has continued as a new run, the run to which the command should be sent next.</summary>
     internal WorkflowId? Successor { get; init; }
 }
 
-/// <summary>Kinds of refusal.</summary>
+/// <summary>The kinds of rejection, which correspond to gRPC status codes.</summary>
 public enum RefusalReason : byte
 {
-    /// <summary>No owner knows it.</summary>
+    /// <summary>No owner knows the requested item.</summary>
     NotFound = 1,
 
-    /// <summary>No node that could know it answered in time; worth trying again.</summary>
+    /// <summary>No node that could serve the command responded in time. The caller should try again.</summary>
     Unavailable = 2,
 
-    /// <summary>The key is taken by another document.</summary>
+    /// <summary>The key is already in use with a different document.</summary>
     AlreadyExists = 3,
 
     /// <summary>A limit would be exceeded.</summary>
     ResourceExhausted = 4,
 
-    /// <summary>Not as things stand; trying again changes nothing until they do.</summary>
+    /// <summary>The current state doesn't allow the command. Trying again doesn't help until that state changes.</summary>
     FailedPrecondition = 5,
 }

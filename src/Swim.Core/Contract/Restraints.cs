@@ -1,12 +1,14 @@
 namespace Swim.Core.Contract;
 
-/// <summary>A limit that is in use, as its owner sees it.</summary>
-/// <param name="Name">Its key.</param>
-/// <param name="Period">Of a rate; zero for a limit of concurrency.</param>
-/// <param name="Max">What it allows now; an adaptive one has learned that.</param>
-/// <param name="Held">Permits that are taken.</param>
-/// <param name="Waiting">Tasks that have asked for one.</param>
+/// <summary>
+/// A snapshot of a concurrency limit or rate limit that is in use, taken for display on the node that grants its permits.
+/// </summary>
+/// <param name="Name">The limit's key.</param>
+/// <param name="Period">The period of a rate limit, or zero for a concurrency limit.</param>
+/// <param name="Max">The number of permits that are currently allowed. For an adaptive limit, this is the learned value.</param>
+/// <param name="Held">The number of permits in use.</param>
+/// <param name="Waiting">The number of tasks that are waiting for a permit.</param>
 public sealed record LimitLook(string Name, TimeSpan Period, int Max, int Held, int Waiting);
 
-/// <summary>A circuit breaker of one planner, and how many tasks it holds back.</summary>
+/// <summary>A snapshot of one planner's circuit breaker, with the number of tasks that it blocks.</summary>
 public sealed record BreakerLook(string Category, BreakerState State, int Waiting);

@@ -3,7 +3,9 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Ends the pause in which a restored cluster starts.</summary>
+/// <summary>
+/// Resumes a cluster that was restored from a backup. Such a cluster starts in a paused state. The reply is <c>ClusterResumed</c>.
+/// </summary>
 public sealed record ResumeClusterCommand : SystemCommand
 {
     internal override bool IsRead => false;
@@ -14,9 +16,9 @@ public sealed record ResumeClusterCommand : SystemCommand
         CommandForm.Of<ResumeClusterCommand>(0, static (ref _, _) => { }, static (ref _, _, _) => new());
 }
 
-/// <summary>The cluster is not paused.</summary>
-/// <param name="WasPaused">False where the command has changed nothing.</param>
-/// <param name="Acked">How durable that is.</param>
+/// <summary>The reply to a <c>ResumeClusterCommand</c>, which confirms that the cluster isn't paused.</summary>
+/// <param name="WasPaused">False if the cluster wasn't paused, so that the command changed nothing.</param>
+/// <param name="Acked">How durable the change is.</param>
 public sealed record ClusterResumed(bool WasPaused, AckLevel Acked) : Reply
 {
     internal static WireForm<ClusterResumed> Form => new(
@@ -29,5 +31,5 @@ public sealed record ClusterResumed(bool WasPaused, AckLevel Acked) : Reply
         static (ref from) => new(from.ReadBoolean(), from.ReadOneOf(AckLevel.None, AckLevel.All)));
 }
 
-/// <summary>This node has learned that its cluster is paused, or that the pause is over.</summary>
+/// <summary>Reports that this node has learned that its cluster is paused, or has been resumed.</summary>
 public sealed record ClusterPauseChanged(bool IsPaused) : Notice;

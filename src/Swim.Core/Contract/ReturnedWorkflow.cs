@@ -3,17 +3,18 @@ using System.Buffers.Binary;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// A workflow that a handler returns, in the place of an attempt's output: a zero, which begins no JSON, the length of the canonical
-/// definition, the definition, and the input.
+/// Encodes a workflow that a handler returns instead of a result, which then runs as a child of the handler's task. The bytes take the
+/// place of the attempt's output. They consist of a zero byte (which no JSON starts with), the length of the canonical definition as a
+/// big-endian 32-bit integer, the definition, and the input.
 /// </summary>
 public static class ReturnedWorkflow
 {
-    /// <summary>The code of a task whose returned workflow cannot be run.</summary>
+    /// <summary>The error code of a task whose returned workflow can't be run.</summary>
     public const string Invalid = "INVALID_WORKFLOW";
 
     private const int HeadBytes = 1 + sizeof(int);
 
-    /// <summary>The bytes to report as the output.</summary>
+    /// <summary>Returns the bytes to report as the attempt's output.</summary>
     public static byte[] Encode(byte[] definition, byte[] input)
     {
         var head = new byte[HeadBytes];

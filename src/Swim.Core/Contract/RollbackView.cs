@@ -2,20 +2,24 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>How far the rollbacks of a workflow are: the effects of all sagas that are due, by where they stand.</summary>
+/// <summary>
+/// Shows the progress of a workflow's rollback. It counts the effects of all sagas that must roll back, by their <c>EffectStanding</c>:
+/// compensated (<c>Undone</c>), pending (<c>Owed</c>), failed and unknown.
+/// </summary>
 public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
 {
-    /// <summary>The error code of a workflow with an undo that has failed.</summary>
+    /// <summary>The error code of a workflow in which a compensation has failed.</summary>
     public const string FailedCode = "ROLLBACK_FAILED";
 
-    /// <summary>The error code of an effect that a workflow method has left behind, although its run has succeeded.</summary>
+    /// <summary>The error code for a stray effect, which a workflow method has left uncompensated although its run succeeded.</summary>
     internal const string StrayCode = "STRAY_EFFECT";
 
-    /// <summary>Most of <see cref="Effects"/>.</summary>
+    /// <summary>The maximum number of entries in <see cref="Effects"/>.</summary>
     public const int EffectsMax = 200;
 
     /// <summary>
-    /// Those that need a person first. While the workflow is open, only those whose undo has failed. Empty in a list of workflows.
+    /// The effects, starting with those that need an operator. While the workflow is unfinished, only effects whose compensation has failed
+    /// are included. In a list of workflows, this list is empty.
     /// </summary>
     public IReadOnlyList<EffectView> Effects { get; init; } = [];
 
@@ -35,13 +39,13 @@ public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
         });
 }
 
-/// <summary>What one task did under one idempotency key.</summary>
-/// <param name="Task">Its path; empty while its workflow is missing.</param>
-/// <param name="Key">That key.</param>
-/// <param name="Standing">Where it stands.</param>
-/// <param name="Undo">The child that undoes it, or did; zero for none.</param>
-/// <param name="Code">Why its undo has failed, or why the task has no success; else empty.</param>
-/// <param name="Message">The same in words.</param>
+/// <summary>Describes an effect, which is what one task did under one idempotency key, and the status of its compensation.</summary>
+/// <param name="Task">The task's path. It is empty while the task's workflow is missing.</param>
+/// <param name="Key">The effect's idempotency key.</param>
+/// <param name="Standing">The status of the compensation.</param>
+/// <param name="Undo">The child workflow that runs or ran the compensation, or zero if there is none.</param>
+/// <param name="Code">The error code of the failed compensation, or the reason why the task didn't succeed. It is empty otherwise.</param>
+/// <param name="Message">The message that belongs to <c>Code</c>.</param>
 public sealed record EffectView(string Task, ulong Key, EffectStanding Standing, WorkflowId Undo, string Code, string Message)
 {
     internal static WireForm<EffectView> Form { get; } = new(
@@ -59,21 +63,23 @@ public sealed record EffectView(string Task, ulong Key, EffectStanding Standing,
             new(from.ReadText(), from.ReadUInt64(), (EffectStanding)from.ReadByte(), from.ReadId(), from.ReadText(), from.ReadText()));
 }
 
-/// <summary>Where an effect stands once its saga is due; what needs a person comes first.</summary>
+/// <summary>The status of an effect once its saga must roll back. The statuses that need an operator come first.</summary>
 public enum EffectStanding : byte
 {
-    /// <summary>Its undo has used up its attempts.</summary>
+    /// <summary>The compensation has failed, and has no attempts left.</summary>
     Failed = 1,
 
-    /// <summary>Its task was claimed and has no success, and no undo runs for that.</summary>
+    /// <summary>
+    /// The task was assigned but has no successful result, so the effect may or may not have happened. No compensation runs for it.
+    /// </summary>
     Unknown = 2,
 
-    /// <summary>Its undo runs, or waits for others.</summary>
+    /// <summary>The compensation is pending. It is running, or waiting for other compensations.</summary>
     Owed = 3,
 
-    /// <summary>A person has settled it.</summary>
+    /// <summary>An operator has resolved the effect manually.</summary>
     Waived = 4,
 
-    /// <summary>Its undo has succeeded.</summary>
+    /// <summary>The compensation has succeeded.</summary>
     Undone = 5,
 }

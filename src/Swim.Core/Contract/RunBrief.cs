@@ -3,38 +3,40 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>What an open workflow is doing. Where its tasks differ, the lowest number counts.</summary>
+/// <summary>What an unfinished workflow is doing. If its tasks have different activities, the lowest value applies.</summary>
 internal enum RunActivity : byte
 {
-    /// <summary>It has ended, or its owner is too old to tell.</summary>
+    /// <summary>The workflow has finished, or its owner runs a version that doesn't report activities.</summary>
     None = 0,
 
-    /// <summary>An attempt is claimed or runs.</summary>
+    /// <summary>An attempt has been assigned or is running.</summary>
     Running = 1,
 
-    /// <summary>A task is due, and needs a slot or a permit.</summary>
+    /// <summary>A task is due, and is waiting for a slot or a permit.</summary>
     Queued = 2,
 
-    /// <summary>A task awaits the end of its backoff.</summary>
+    /// <summary>A task is waiting for its retry delay to pass.</summary>
     Retrying = 3,
 
-    /// <summary>A task awaits the end of a delay or a snooze.</summary>
+    /// <summary>A task is waiting for a delay or a snooze to pass.</summary>
     Scheduled = 4,
 
-    /// <summary>It awaits an event, its parent, an earlier workflow with its key, or the end of its pause.</summary>
+    /// <summary>The workflow is waiting for an event, its parent, an earlier workflow with the same key, or the end of its pause.</summary>
     Waiting = 5,
 }
 
-/// <summary>What views and lists tell of a workflow from language level 4 on.</summary>
-/// <param name="Activity">What it is doing.</param>
-/// <param name="DueUnixMs">When a scheduled or retrying workflow goes on, or since when a queued one could. Otherwise it is 0.</param>
-/// <param name="Key">Its idempotency key, unless a client has drawn that.</param>
-/// <param name="Input">Its input in one short line.</param>
+/// <summary>The additional facts about a workflow that views and lists include from language level 4 on.</summary>
+/// <param name="Activity">What the workflow is doing.</param>
+/// <param name="DueUnixMs">
+/// The time at which a scheduled or retrying workflow continues, or since which a queued workflow has been ready. It is 0 otherwise.
+/// </param>
+/// <param name="Key">The idempotency key. It is empty if a client generated the key at random.</param>
+/// <param name="Input">A short, single-line summary of the input.</param>
 internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key, string Input)
 {
     public const int Level = 4;
 
-    /// <summary>The number of activities, with <see cref="RunActivity.None"/>.</summary>
+    /// <summary>The number of activities, including <see cref="RunActivity.None"/>.</summary>
     public const int ActivityCount = (int)RunActivity.Waiting + 1;
 
     public static WireForm<RunBrief> Form { get; } = new WireForm<RunBrief>(
@@ -58,13 +60,18 @@ internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key
             static (ref to, brief) => to.WriteOptional(brief.Chain, RunChain.Write),
             static (ref from, brief) => brief with { Chain = from.ReadOptional(RunChain.Read) });
 
-    /// <summary>True in the view of a workflow method's run. Lists do not tell it.</summary>
+    /// <summary>
+    /// True if the workflow is the run of a workflow method. It is set only in the view of one workflow, and not in lists.
+    /// </summary>
     public bool IsMethod { get; init; }
 
-    /// <summary>It is set in the view of a run that has continued or is a successor. Lists do not tell it.</summary>
+    /// <summary>
+    /// The run's position in its chain, if it has continued as a new run or is such a successor. It is set only in the view of one
+    /// workflow, and not in lists.
+    /// </summary>
     public RunChain? Chain { get; init; }
 
-    /// <summary>Gives null where there is nothing to tell, so that such a workflow takes no further bytes.</summary>
+    /// <summary>Creates an instance, or returns null if there is nothing to report, so that the reply needs no extra bytes.</summary>
     public static RunBrief? Of(RunActivity activity, long dueUnixMs, string key, string input) =>
         activity == RunActivity.None && key.Length == 0 && input.Length == 0 ? null : new(activity, dueUnixMs, key, input);
 }

@@ -3,37 +3,37 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Why a person may have to look at a workflow. What holds for a child holds for those above it.</summary>
+/// <summary>The reasons why a workflow may need an operator's attention. A child workflow's concerns also apply to its ancestors.</summary>
 [Flags]
 public enum Concerns
 {
-    /// <summary>No reason.</summary>
+    /// <summary>The workflow needs no attention.</summary>
     None = 0,
 
-    /// <summary>It has failed, as a whole or in part.</summary>
+    /// <summary>The workflow has failed, completely or in part.</summary>
     Failed = 1,
 
-    /// <summary>An undo has used up its attempts.</summary>
+    /// <summary>A compensation has failed, and has no attempts left.</summary>
     RollbackFailed = 2,
 
-    /// <summary>It waits for an event that is marked as an approval, or has "approv" in its name.</summary>
+    /// <summary>The workflow is waiting for an event that is marked as an approval, or has "approv" in its name.</summary>
     Approval = 4,
 
-    /// <summary>A task is ready that no worker or node can run.</summary>
+    /// <summary>A task is ready, but no worker or node can run it.</summary>
     Unserved = 8,
 
-    /// <summary>A task is ready and nothing has moved for five minutes, or a task is still tried after three attempts.</summary>
+    /// <summary>A task is ready and nothing has changed for five minutes, or a task is still being retried after three attempts.</summary>
     Stuck = 16,
 
-    /// <summary>The code of a workflow method cannot go on, or its history has forked.</summary>
+    /// <summary>The code of a workflow method can't continue, or its history has forked.</summary>
     Blocked = 32,
 }
 
-/// <summary>The failure that came first in a workflow.</summary>
-/// <param name="Task">Its path through the children.</param>
-/// <param name="Tool">Of that task.</param>
-/// <param name="Code">Of its error.</param>
-/// <param name="Message">The beginning of the error's message.</param>
+/// <summary>Describes the first failure in a workflow.</summary>
+/// <param name="Task">The path of the failed task through the child workflows.</param>
+/// <param name="Tool">The tool of the failed task.</param>
+/// <param name="Code">The error code.</param>
+/// <param name="Message">The start of the error message.</param>
 public sealed record RunFailure(string Task, string Tool, string Code, string Message)
 {
     internal static WireForm<RunFailure> Form { get; } = new(
@@ -48,7 +48,7 @@ public sealed record RunFailure(string Task, string Tool, string Code, string Me
         static (ref from) => new(from.ReadText(), from.ReadText(), from.ReadText(), from.ReadText()));
 }
 
-/// <summary>A task, by its path, and the event that it waits for.</summary>
+/// <summary>Describes a task that is waiting for an event. <c>Task</c> is the task's path, and <c>Name</c> is the event's name.</summary>
 public sealed record AwaitedEvent(string Task, string Name)
 {
     internal static WireForm<AwaitedEvent> Form { get; } = new WireForm<AwaitedEvent>(
@@ -70,17 +70,20 @@ public sealed record AwaitedEvent(string Task, string Name)
             static (ref to, wait) => to.WriteId(wait.Receiver ?? default),
             static (ref from, wait) => wait with { Receiver = from.ReadId().OrNull() });
 
-    /// <summary>The child workflow method to which the event has to be sent, or null.</summary>
+    /// <summary>The child workflow method to which the event must be sent, or null.</summary>
     internal WorkflowId? Receiver { get; init; }
 
-    /// <summary>True where a person is to send it.</summary>
+    /// <summary>True if a person is expected to send the event.</summary>
     internal bool NeedsApproval { get; init; } = IsApproval(Name);
 
-    /// <summary>Any event can approve or reject. Unless its wait is marked, its name is the sign that a person is to send it.</summary>
+    /// <summary>
+    /// Returns true if an event's name suggests that a person should send it. This is the default for a wait that isn't explicitly marked,
+    /// although any event can approve or reject.
+    /// </summary>
     public static bool IsApproval(string name) => name.Contains("approv", StringComparison.OrdinalIgnoreCase);
 }
 
-/// <summary>An attempt that has failed, and that another will follow.</summary>
+/// <summary>Describes a failed attempt that will be retried.</summary>
 internal sealed record FailedAttempt(int Attempt, RunFailure Failure)
 {
     public static WireForm<FailedAttempt> Form { get; } = new(
@@ -93,7 +96,10 @@ internal sealed record FailedAttempt(int Attempt, RunFailure Failure)
         static (ref from) => new(from.ReadIndex(), RunFailure.Form.Read(ref from)));
 }
 
-/// <summary>How many tasks of a workflow are <see cref="Workflows.AddedTasks"/>, and how many of those have ended.</summary>
+/// <summary>
+/// Counts the helper tasks that the C# client has added to a workflow (see <see cref="Workflows.AddedTasks"/>), and how many of them have
+/// finished.
+/// </summary>
 internal readonly record struct AddedCount(int Tasks, int Ended)
 {
     public static WireForm<AddedCount> Form { get; } = new(
@@ -106,25 +112,25 @@ internal readonly record struct AddedCount(int Tasks, int Ended)
         static (ref from) => new(from.ReadIndex(), from.ReadIndex()));
 }
 
-/// <summary>What a list tells of a workflow only where it is asked to.</summary>
-/// <param name="Concerns">All that hold.</param>
-/// <param name="Failure">Null unless it has ended with one.</param>
-/// <param name="Waits">At most <see cref="WaitsMax"/>, approvals first.</param>
-/// <param name="WaitCount">How many tasks wait for an event.</param>
-/// <param name="HasUndos">True where it can be rolled back.</param>
+/// <summary>The details about a workflow that a list includes only on request.</summary>
+/// <param name="Concerns">All reasons why the workflow needs attention.</param>
+/// <param name="Failure">The first failure, or null unless the workflow has finished with one.</param>
+/// <param name="Waits">Up to <see cref="WaitsMax"/> events that the workflow is waiting for, with approvals first.</param>
+/// <param name="WaitCount">The total number of tasks that are waiting for an event.</param>
+/// <param name="HasUndos">True if the workflow has compensations, and so can be rolled back.</param>
 public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnlyList<AwaitedEvent> Waits, int WaitCount, bool HasUndos)
 {
-    /// <summary>So that a page of 1,000 workflows stays small.</summary>
+    /// <summary>The maximum number of entries in <c>Waits</c>, which keeps a page of 1,000 workflows small.</summary>
     public const int WaitsMax = 5;
 
     internal const int Level = 3;
 
     internal AddedCount Added { get; init; }
 
-    /// <summary>It is null unless the workflow is <see cref="RunActivity.Retrying"/>.</summary>
+    /// <summary>The attempt that failed, if the workflow is <see cref="RunActivity.Retrying"/>. It is null otherwise.</summary>
     internal FailedAttempt? Retry { get; init; }
 
-    /// <summary>The cause of <see cref="Concerns.Blocked"/>. Its task is empty unless a child is blocked.</summary>
+    /// <summary>The cause of <see cref="Concerns.Blocked"/>. Its task path is empty unless a child workflow is blocked.</summary>
     internal RunFailure? Block { get; init; }
 
     internal static WireForm<RunDetails> Form { get; } = new WireForm<RunDetails>(
@@ -157,11 +163,13 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
             static (ref from, details) => details with { Block = from.ReadOptional(RunFailure.Form.Read) });
 }
 
-/// <summary>Conditions of a list that need language level 3 of all members. One that is empty holds for every workflow.</summary>
-/// <param name="Concerns">It has all of these.</param>
-/// <param name="NamePart">Its name has this, in any letter case.</param>
-/// <param name="FailedTool">Its <see cref="RunFailure"/> has this tool.</param>
-/// <param name="FailedCode">And this code.</param>
+/// <summary>
+/// Filters for a list of workflows, which all members must support language level 3 to use. An empty filter matches every workflow.
+/// </summary>
+/// <param name="Concerns">The concerns that a workflow must all have.</param>
+/// <param name="NamePart">A string that the workflow's name must contain, ignoring case.</param>
+/// <param name="FailedTool">The tool that the workflow's <see cref="RunFailure"/> must have.</param>
+/// <param name="FailedCode">The error code that the workflow's <c>RunFailure</c> must have.</param>
 public sealed record RunFocus(Concerns Concerns, string NamePart = "", string FailedTool = "", string FailedCode = "")
 {
     internal static WireForm<RunFocus> Form { get; } = new(

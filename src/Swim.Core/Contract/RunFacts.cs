@@ -3,31 +3,39 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>What is shown of a workflow from language level 2 on. Each label is <c>name=value</c>.</summary>
+/// <summary>
+/// The additional facts about a workflow that views and lists include from language level 2 on. Each label has the form <c>name=value</c>.
+/// </summary>
 public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
 {
-    /// <summary>Why a workflow that succeeded has no output although its document defines one; else empty.</summary>
+    /// <summary>The reason why a successful workflow has no output although its document defines one. It is empty otherwise.</summary>
     public string OutputError { get; init; } = "";
 
-    /// <summary>Null unless a saga of it is due.</summary>
+    /// <summary>The progress of the rollback, or null unless one of the workflow's sagas must roll back.</summary>
     public RollbackView? Rollback { get; init; }
 
-    /// <summary>Only on the wire, where a list of schedules has the bytes of a list of workflows.</summary>
+    /// <summary>
+    /// Used only between nodes, which encode a list of schedules as a list of workflows. This property then carries the schedule.
+    /// </summary>
     public ScheduleView? Schedule { get; init; }
 }
 
-/// <summary>Further conditions of a list, which need language level 2 of all members.</summary>
-/// <param name="Labels">Each must be there: <c>name=value</c>, or a name with any value.</param>
-/// <param name="Error">The code of a task's error, or a part of its message, in any letter case; empty for any.</param>
-/// <param name="SinceUnixMs">Submitted then or later.</param>
-/// <param name="UntilUnixMs">Submitted before; 0 for any time.</param>
-/// <param name="WithChildren">Child workflows too.</param>
-/// <param name="OnlyPaused">Only those that are paused.</param>
+/// <summary>Filters for a list of workflows, which all members must support language level 2 to use.</summary>
+/// <param name="Labels">
+/// The labels that a workflow must all have. Each is either <c>name=value</c>, or a name that matches any value.
+/// </param>
+/// <param name="Error">The code of a task's error, or part of its message, ignoring case. An empty string matches every workflow.</param>
+/// <param name="SinceUnixMs">Includes only workflows that were submitted at or after this time.</param>
+/// <param name="UntilUnixMs">Includes only workflows that were submitted before this time. Zero means no upper bound.</param>
+/// <param name="WithChildren">True to include child workflows.</param>
+/// <param name="OnlyPaused">True to include only paused workflows.</param>
 public sealed record RunSearch(
     IReadOnlyList<string> Labels, string Error = "", long SinceUnixMs = 0, long UntilUnixMs = 0, bool WithChildren = false,
     bool OnlyPaused = false)
 {
-    /// <summary>Only on the wire, where a <see cref="ListSchedulesCommand"/> has the bytes of a search.</summary>
+    /// <summary>
+    /// Used only between nodes, which encode a <see cref="ListSchedulesCommand"/> as a search for workflows with this flag.
+    /// </summary>
     public bool IsOfSchedules { get; init; }
 
     internal static RunSearch Read(ref MessagePackReader reader) => reader.ReadFields(7, static (ref from) =>

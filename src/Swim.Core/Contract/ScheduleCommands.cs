@@ -4,46 +4,54 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Do something with a schedule. Answered with <see cref="ScheduleShown"/>; a trigger with <see cref="Submitted"/>.</summary>
+/// <summary>
+/// Reads or changes a schedule (a recurring job). <c>Action</c> selects the operation, and determines which other properties apply. The
+/// reply is <see cref="ScheduleShown"/>, or <see cref="Submitted"/> for a trigger.
+/// </summary>
 public sealed record ScheduleCommand(string Namespace, string Name, ScheduleAction Action) : BucketCommand
 {
-    /// <summary>Bytes of definition and input together.</summary>
+    /// <summary>The size limit for the definition and the input together, in bytes.</summary>
     public const int DocumentBytesMax = 1024 * 1024;
 
-    /// <summary>The language level of <see cref="CountsForOverlap"/>.</summary>
+    /// <summary>The language level that introduced <see cref="CountsForOverlap"/>.</summary>
     internal const int CountingLevel = 3;
 
-    /// <summary>The second half of every schedule's ID.</summary>
+    /// <summary>The second half of every schedule's ID, which is "schedule" in ASCII.</summary>
     internal const ulong Content = 0x7363_6865_6475_6c65;
 
-    /// <summary>Under which its cells stand. No idempotency key has a line end, so no workflow shares the place.</summary>
+    /// <summary>
+    /// The ID under which the schedule is stored. An idempotency key can't contain a line break, so no workflow has the same placement
+    /// hash.
+    /// </summary>
     public WorkflowId Id => new(WorkflowId.PlaceOf(Namespace, $"schedule\n{Name}"), Content);
 
-    /// <summary>What is saved.</summary>
+    /// <summary>The cron expression and related settings to save.</summary>
     public ScheduleTiming Timing { get; init; } = new("");
 
-    /// <summary>What is saved: canonical bytes.</summary>
+    /// <summary>The workflow definition to save, in canonical form.</summary>
     public ReadOnlyMemory<byte> Definition { get; init; }
 
-    /// <summary>What is saved: canonical JSON, or empty.</summary>
+    /// <summary>The input to save, as canonical JSON. It is empty if there is none.</summary>
     public ReadOnlyMemory<byte> Input { get; init; }
 
-    /// <summary>Of a backfill.</summary>
+    /// <summary>For a backfill, the range of occurrences to run.</summary>
     public TickRange Range { get; init; }
 
-    /// <summary>Of a trigger: the same ID starts one run.</summary>
+    /// <summary>For a trigger, the ID of the request. Requests with the same ID start only one run.</summary>
     public string RequestId { get; init; } = "";
 
-    /// <summary>Of a trigger: until its run has ended, ticks treat it as they treat the last run.</summary>
+    /// <summary>
+    /// For a trigger, true if the overlap policy treats the triggered run like the last scheduled run until it has finished.
+    /// </summary>
     public bool CountsForOverlap { get; init; }
 
-    /// <summary>What is saved: the headers and the failure handler of its runs, or null.</summary>
+    /// <summary>The headers and failure handler to save for the schedule's runs, or null.</summary>
     internal JobTerms? Terms { get; init; }
 
     /// <summary>The dialect that the schedule must still have when its cron expression is changed. Null allows any dialect.</summary>
     internal string? ExpectedDialect { get; init; }
 
-    /// <summary>Whether the reply includes the stored document and input.</summary>
+    /// <summary>True if the reply should include the stored document and input.</summary>
     internal bool WithDocument { get; init; }
 
     internal override bool IsRead => Action == ScheduleAction.Get;
@@ -58,13 +66,15 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 
     private bool Saves => Action is ScheduleAction.Create or ScheduleAction.Replace or ScheduleAction.SetCron;
 
+    /// <summary>The language level of the newest feature that the command uses.</summary>
     private int StoredLevel => ScheduleSyntax.Split(Timing.Cron).Dialect.Length > 0 ? LanguageLevel.OfJobControl
         : SavesNewSyntax ? LanguageLevel.OfManualSchedules
         : Terms is not null ? JobTerms.Level
         : CountsForOverlap ? CountingLevel
         : TaskFlow.Level;
 
-    // An older node would refuse every call for such a name, and would take the missing ticks for an unknown time zone.
+    // An older node would reject every command for a name with a colon, and would mistake a schedule without occurrences for one with an
+    // unknown time zone.
     private bool SavesNewSyntax => Saves && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
 
     internal static WireForm<ScheduleCommand> Form => CommandForm.Of<ScheduleCommand>(
@@ -110,44 +120,44 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
             static (ref from, command) => command with { WithDocument = from.ReadBoolean() });
 }
 
-/// <summary>What a <see cref="ScheduleCommand"/> does.</summary>
+/// <summary>The operation that a <see cref="ScheduleCommand"/> performs.</summary>
 public enum ScheduleAction : byte
 {
-    /// <summary>Changes nothing.</summary>
+    /// <summary>Reads the schedule.</summary>
     Get,
 
-    /// <summary>Saves it, unless another has its name.</summary>
+    /// <summary>Saves the schedule, unless a different schedule has the same name.</summary>
     Create,
 
-    /// <summary>Saves it in any case.</summary>
+    /// <summary>Saves the schedule, and overwrites any existing one.</summary>
     Replace,
 
-    /// <summary>Its ticks have no runs.</summary>
+    /// <summary>Pauses the schedule, so that its occurrences start no runs.</summary>
     Pause,
 
-    /// <summary>It goes on with the next tick.</summary>
+    /// <summary>Resumes the schedule from its next occurrence.</summary>
     Resume,
 
-    /// <summary>Its runs stay.</summary>
+    /// <summary>Deletes the schedule, but not its runs.</summary>
     Delete,
 
     /// <summary>Starts a run now.</summary>
     Trigger,
 
-    /// <summary>Runs past ticks, in place of an earlier backfill.</summary>
+    /// <summary>Runs past occurrences. This replaces any earlier backfill.</summary>
     Backfill,
 
     /// <summary>Changes only the cron expression.</summary>
     SetCron,
 }
 
-/// <summary>A schedule, null once it is deleted, and how durable that is.</summary>
+/// <summary>The reply to a <c>ScheduleCommand</c>: the schedule, or null if it has been deleted, and how durable that state is.</summary>
 public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 {
-    /// <summary>The terms of the previous version if a replacement has changed the headers; otherwise null.</summary>
+    /// <summary>The options of the previous version, if a replacement has changed the headers. It is null otherwise.</summary>
     internal JobTerms? ReplacedTerms { get; init; }
 
-    /// <summary>The stored document, if the command asked for it.</summary>
+    /// <summary>The stored document, if the command requested it.</summary>
     internal ReadOnlyMemory<byte> Definition { get; init; }
 
     /// <summary>The input that belongs to <see cref="Definition"/>.</summary>
@@ -178,11 +188,13 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
             static (ref from, reply) => reply with { Input = from.ReadBinary(ScheduleCommand.DocumentBytesMax) });
 }
 
-/// <summary>Show the first schedules after a place.</summary>
+/// <summary>
+/// Reads a page of the schedules in a namespace, starting after the position <c>After</c>. The reply is <c>SchedulesListed</c>.
+/// </summary>
 public sealed record ListSchedulesCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets)
     : PageCommand(Namespace, After, Limit, Buckets)
 {
-    /// <summary>Only schedules whose name contains this string, ignoring case.</summary>
+    /// <summary>Includes only schedules whose name contains this string, ignoring case.</summary>
     internal string NamePart { get; init; } = "";
 
     internal override int OwnerLevel => NamePart.Length > 0 ? LanguageLevel.OfJobControl : TaskFlow.Level;
@@ -191,11 +203,11 @@ public sealed record ListSchedulesCommand(string Namespace, ListPlace After, int
         new SchedulesListed([.. entries.OfType<ListedSchedule>()], hasMore, missing);
 }
 
-/// <summary>A page of schedules.</summary>
+/// <summary>The reply to a <c>ListSchedulesCommand</c>: a page of schedules.</summary>
 public sealed record SchedulesListed(IReadOnlyList<ListedSchedule> Schedules, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
 {
     internal override IReadOnlyList<ListEntry> Entries => Schedules;
 }
 
-/// <summary>A schedule in a list.</summary>
+/// <summary>A schedule in a list, with its sort position.</summary>
 public sealed record ListedSchedule(ListPlace Place, ScheduleView View) : ListEntry(Place);

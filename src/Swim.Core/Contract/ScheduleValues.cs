@@ -4,13 +4,18 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
-/// <summary>When a schedule submits.</summary>
-/// <param name="Cron">Its ticks, in a form that the nodes can read.</param>
-/// <param name="Zone">The time zone of those.</param>
-/// <param name="JitterMs">Each run starts up to so long after its tick.</param>
-/// <param name="Overlap">What happens when the last run has not ended.</param>
-/// <param name="CatchUp">Which of the ticks run that were missed.</param>
-/// <param name="WindowMs">How far back those may lie; 0 for the grace period, which is also the most.</param>
+/// <summary>
+/// The settings that determine when a schedule (a recurring job) starts its runs. A tick is an occurrence, a time at which the schedule is
+/// due.
+/// </summary>
+/// <param name="Cron">The cron expression that defines the occurrences.</param>
+/// <param name="Zone">The time zone of the cron expression.</param>
+/// <param name="JitterMs">The maximum delay between an occurrence and the start of its run, in milliseconds.</param>
+/// <param name="Overlap">What happens if the previous run hasn't finished.</param>
+/// <param name="CatchUp">Which missed occurrences still run.</param>
+/// <param name="WindowMs">
+/// The maximum age of a missed occurrence that still runs. Zero means the cluster's grace period, which is also the upper limit.
+/// </param>
 public sealed record ScheduleTiming(
     string Cron, string Zone = "UTC", long JitterMs = 0, OverlapPolicy Overlap = default, CatchUpPolicy CatchUp = default,
     long WindowMs = 0)
@@ -32,36 +37,36 @@ public sealed record ScheduleTiming(
     }
 }
 
-/// <summary>What a tick does while the schedule's last run has not ended.</summary>
+/// <summary>What happens to an occurrence if the schedule's previous run hasn't finished.</summary>
 public enum OverlapPolicy : byte
 {
-    /// <summary>It has no run.</summary>
+    /// <summary>The occurrence starts no run.</summary>
     Skip,
 
-    /// <summary>Its run starts after that one.</summary>
+    /// <summary>The new run starts after the previous run has finished.</summary>
     Queue,
 
-    /// <summary>That one is cancelled first.</summary>
+    /// <summary>The previous run is cancelled first.</summary>
     CancelRunning,
 
-    /// <summary>Both run.</summary>
+    /// <summary>Both runs proceed at the same time.</summary>
     Allow,
 }
 
-/// <summary>Which ticks run that passed while no node could submit them.</summary>
+/// <summary>Which occurrences run if they were missed while no node could submit them.</summary>
 public enum CatchUpPolicy : byte
 {
-    /// <summary>The last of them.</summary>
+    /// <summary>Only the latest missed occurrence runs.</summary>
     Latest,
 
-    /// <summary>Each, in order.</summary>
+    /// <summary>All missed occurrences run, in order.</summary>
     All,
 
-    /// <summary>Not one.</summary>
+    /// <summary>No missed occurrence runs.</summary>
     None,
 }
 
-/// <summary>The ticks after one time, up to and with another.</summary>
+/// <summary>A range of a schedule's occurrences in Unix milliseconds, which excludes <c>AfterMs</c> and includes <c>ToMs</c>.</summary>
 public readonly record struct TickRange(long AfterMs, long ToMs)
 {
     internal static TickRange Read(ref MessagePackReader reader) => reader.ReadFields(2, static (ref from) =>
@@ -75,13 +80,17 @@ public readonly record struct TickRange(long AfterMs, long ToMs)
     }
 }
 
-/// <summary>How far a schedule has come.</summary>
-/// <param name="TickMs">The last tick that was handled.</param>
-/// <param name="Run">The last run; zero for none.</param>
-/// <param name="Skipped">How many ticks had no run because of an overlap, or because they were too late to catch up.</param>
-/// <param name="IsQueueing">True while ticks are late because they wait for a run. Those are not missed.</param>
-/// <param name="Backfill">The stamp of the backfill that <paramref name="BackfilledMs"/> belongs to.</param>
-/// <param name="BackfilledMs">Its last tick that was handled.</param>
+/// <summary>Records which of a schedule's occurrences have been handled, so that any owner can continue from there.</summary>
+/// <param name="TickMs">The time of the last occurrence that was handled.</param>
+/// <param name="Run">The last run, or zero if there is none.</param>
+/// <param name="Skipped">
+/// The number of occurrences that started no run because of an overlap, or because they were too late to catch up.
+/// </param>
+/// <param name="IsQueueing">
+/// True while occurrences are late because they are waiting for a run to finish. They don't count as missed.
+/// </param>
+/// <param name="Backfill">The timestamp that identifies the backfill to which <paramref name="BackfilledMs"/> belongs.</param>
+/// <param name="BackfilledMs">The time of the last occurrence that the backfill has handled.</param>
 public readonly record struct ScheduleProgress(
     long TickMs, WorkflowId Run, long Skipped, bool IsQueueing, ulong Backfill, long BackfilledMs)
 {
@@ -102,16 +111,17 @@ public readonly record struct ScheduleProgress(
 }
 
 /// <summary>
-/// A schedule as it is shown. <paramref name="Backfill"/> is what is left of one; <paramref name="Problem"/> is why its tick waits.
+/// Describes a schedule to clients. <paramref name="Backfill"/> is the remaining range of a backfill, and <paramref name="Problem"/> is the
+/// reason why the current occurrence is waiting.
 /// </summary>
 public sealed record ScheduleView(
     string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy,
     string Problem)
 {
-    /// <summary>Of its runs, each as <c>name=value</c>. Owners before level 3 tell none.</summary>
+    /// <summary>The labels of the schedule's runs, each as <c>name=value</c>. Owners below language level 3 report none.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
-    /// <summary>The default value if there is no run, or if the owner is older than level 5.</summary>
+    /// <summary>The newest run. It has the default value if there is no run, or if the owner is below language level 5.</summary>
     internal LastRun LastRun { get; init; }
 
     internal static WireForm<ScheduleView> Form { get; } = new WireForm<ScheduleView>(

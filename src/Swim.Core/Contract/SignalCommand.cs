@@ -5,17 +5,18 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// Store an event for a workflow's tree. Answered with <see cref="Submitted"/>, at the workflow's acknowledgement level.
+/// Sends a signal, also called an event, to a workflow and its children. The reply is <see cref="Submitted"/>, and is sent when the signal
+/// is as durable as the workflow's submission requested.
 /// </summary>
-/// <param name="Namespace">Must be the one it was submitted to.</param>
-/// <param name="Id">The workflow, or a child of it.</param>
-/// <param name="Name">What waits name.</param>
-/// <param name="EventId">The same ID is the same event.</param>
-/// <param name="Payload">Canonical JSON.</param>
+/// <param name="Namespace">The namespace to which the workflow was submitted.</param>
+/// <param name="Id">The workflow, or one of its children.</param>
+/// <param name="Name">The name by which waits refer to the event.</param>
+/// <param name="EventId">Identifies the event. Signals with the same ID are duplicates of one event.</param>
+/// <param name="Payload">The payload, as canonical JSON.</param>
 public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name, string EventId, ReadOnlyMemory<byte> Payload)
     : WorkflowCommand(Namespace, Id)
 {
-    /// <summary>Bytes of <see cref="Payload"/>.</summary>
+    /// <summary>The size limit for <see cref="Payload"/>, in bytes.</summary>
     public const int PayloadBytesMax = 32 * 1024;
 
     /// <summary>The limit for <see cref="Wait"/>, in milliseconds.</summary>
@@ -25,7 +26,8 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
     internal TimeSpan Wait { get; init; }
 
     /// <summary>
-    /// True if a rejection may name the chain's newest run instead of the next one. That misses a duplicate in the runs in between.
+    /// Applies if the workflow method has continued as a new run, and the rejection names the run to try next. If true, the rejection may
+    /// name the newest run instead of the direct successor. A duplicate of this signal in the skipped runs is then not detected.
     /// </summary>
     internal bool MaySkipRuns { get; init; }
 

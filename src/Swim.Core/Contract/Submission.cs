@@ -5,47 +5,58 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Store a workflow. The receiving node fixed the id and validated the definition.</summary>
-/// <param name="Id">The id; its bucket says who owns it.</param>
-/// <param name="Namespace">Never empty.</param>
-/// <param name="Key">The idempotency key; empty when there is none.</param>
-/// <param name="Definition">Canonical bytes, at most <c>WorkflowLimits.DefinitionBytesMax</c>.</param>
-/// <param name="Input">A JSON value in UTF-8; empty when there is none.</param>
-/// <param name="Ack">Answer when this level is reached, or with what was reached after a second.</param>
+/// <summary>
+/// Stores a new workflow. The node that received the request has already validated the definition and computed the ID. The reply is
+/// <c>Submitted</c>.
+/// </summary>
+/// <param name="Id">The workflow's ID, which determines its bucket and therefore its owners.</param>
+/// <param name="Namespace">The namespace, which is never empty.</param>
+/// <param name="Key">The idempotency key, or an empty string if there is none.</param>
+/// <param name="Definition">The definition in canonical form, at most <c>WorkflowLimits.DefinitionBytesMax</c> bytes.</param>
+/// <param name="Input">A JSON value in UTF-8. It is empty if there is no input.</param>
+/// <param name="Ack">The durability to wait for. If it isn't reached within a second, the reply reports the level that was reached.</param>
 public sealed record SubmitCommand(
     WorkflowId Id, string Namespace, string Key, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Input, AckLevel Ack)
     : WorkflowCommand(Namespace, Id)
 {
     /// <summary>
-    /// What the definition was compiled to, in canonical bytes; empty where that is itself. Only above language level 0.
+    /// The compiled definition, in canonical form. It is empty if it equals <c>Definition</c>, and is used only above language level 0.
     /// </summary>
     public ReadOnlyMemory<byte> Plan { get; init; }
 
     /// <summary>
-    /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Not sent to nodes of level 0.
+    /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>, or an empty string. It isn't sent to nodes of language
+    /// level 0.
     /// </summary>
     public string Trace { get; init; } = "";
 
-    /// <summary>Of the schedule that submits it; else null. Only to nodes of <see cref="RunZone.Level"/>.</summary>
+    /// <summary>
+    /// The time zone of the schedule that submits the workflow, or null. It is sent only to nodes that support <see cref="RunZone.Level"/>.
+    /// </summary>
     public RunZone? Zone { get; init; }
 
-    /// <summary>Null if the submission has none.</summary>
+    /// <summary>The key rule, headers and other options, or null if the submission has none.</summary>
     internal JobTerms? Terms { get; init; }
 
-    /// <summary>True if the caller has only just drawn the call's ID, and takes another one if that is out of order.</summary>
+    /// <summary>
+    /// True if the caller has only just generated the <c>CallId</c>, and will accept another one if it is out of order among the key's
+    /// calls.
+    /// </summary>
     internal bool IsNewCall { get; init; }
 
-    /// <summary>Other names under which an open workflow with the same reusable key counts as the same work.</summary>
+    /// <summary>Other workflow names that count as the same work, if an unfinished workflow has the same reusable key.</summary>
     internal IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>The workflow whose handler makes this call, or null.</summary>
+    /// <summary>The workflow whose handler is making this submission, or null.</summary>
     internal WorkflowId? EnqueuedBy { get; init; }
 
+    /// <summary>The placement hash of the idempotency key.</summary>
     internal ulong KeyPlace => WorkflowId.PlaceOf(Namespace, Key);
 
-    /// <summary>Bytes of <see cref="Trace"/>.</summary>
+    /// <summary>The size limit for <see cref="Trace"/>, in bytes.</summary>
     public const int TraceBytesMax = 1_024;
 
+    // A submission gets one extra second of transfer time for each 8 KiB beyond its first 8 KiB, up to 10 seconds.
     private const int QuickBytes = 8 << 10;
     private const int ThinBytesPerSecond = 8 << 10;
     private const int TransferSecondsMax = 10;
@@ -61,9 +72,10 @@ public sealed record SubmitCommand(
 
     internal override int ClusterLevel => Math.Max(OwnerLevel, CanonicalWorkflow.LevelOf(Definition.Span));
 
+    // The owner may need 1.5 seconds for each MiB of the definition.
     internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
 
-    // On a thin link, a node that gave up sooner would send the submission again and again, and discard each answer as late.
+    // On a slow link, a node that gave up sooner would resend the submission forever, and discard each reply as late.
     internal override TimeSpan TransferTime =>
         TimeSpan.FromSeconds(Math.Clamp((Bytes - QuickBytes) / ThinBytesPerSecond, 0, TransferSecondsMax));
 
@@ -117,10 +129,16 @@ public sealed record SubmitCommand(
             static (ref from, submit) => submit with { EnqueuedBy = from.ReadId().OrNull() });
 }
 
-/// <summary>A submission was stored, or was known.</summary>
+/// <summary>
+/// The reply to a submission, a signal or a schedule trigger. It confirms that the item is stored, and <c>Existing</c> is true if it
+/// already was.
+/// </summary>
 public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : Reply
 {
-    /// <summary>The reply to a request. It is null for any other command, and if the method didn't reply in time.</summary>
+    /// <summary>
+    /// The workflow method's reply to a request (a signal that waits for one). It is null for any other command, and if the method didn't
+    /// reply in time.
+    /// </summary>
     internal RequestReply? Reply { get; init; }
 
     internal static WireForm<Submitted> Form => new WireForm<Submitted>(

@@ -3,15 +3,21 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>One try of one task. The token (the claim's stamp) fences: of two claims with the same numbers the later one counts.</summary>
-/// <param name="Workflow">Whose task.</param>
-/// <param name="Task">Its index in the definition.</param>
-/// <param name="Generation">Reopenings so far.</param>
-/// <param name="Attempt">From 1 within the generation.</param>
-/// <param name="Token">The stamp of the claim.</param>
+/// <summary>
+/// Identifies one attempt, which is one execution of a task. The token is a fencing token: if two claims (assignments to an executor) have
+/// the same task, generation and attempt number, the one with the later token counts.
+/// </summary>
+/// <param name="Workflow">The task's workflow.</param>
+/// <param name="Task">The task's index in the workflow's definition.</param>
+/// <param name="Generation">The number of times that the task has been reopened.</param>
+/// <param name="Attempt">The attempt number within the generation, starting at 1.</param>
+/// <param name="Token">The timestamp of the claim.</param>
 public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Generation, int Attempt, ulong Token) : IComparable<AttemptId>
 {
-    /// <summary>The same for every attempt of the task within its generation: what a sink checks to see an effect once.</summary>
+    /// <summary>
+    /// A key that all attempts of the task share within one generation. An external service can use it to apply the task's effect only
+    /// once.
+    /// </summary>
     public ulong IdempotencyKey => StableHash.Of(
         StableHash.Of(Workflow.Place, Workflow.Content), (ulong)Task << 32 | (uint)Generation);
 
@@ -27,7 +33,9 @@ public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Gener
         writer.Write(Token);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>
+    /// Reads the output of <see cref="Write"/>. Throws <see cref="MessagePackSerializationException"/> if the bytes are malformed.
+    /// </summary>
     internal static AttemptId Read(ref MessagePackReader reader)
     {
         var isWhole = reader.ReadArrayHeader() == 6;
@@ -38,7 +46,7 @@ public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Gener
             : throw new MessagePackSerializationException("No attempt.");
     }
 
-    /// <summary>Orders by workflow, task, generation, attempt, token.</summary>
+    /// <summary>Compares by workflow, task, generation, attempt number and token, in that order.</summary>
     public int CompareTo(AttemptId other)
     {
         var order = Workflow.CompareTo(other.Workflow);
@@ -48,48 +56,50 @@ public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Gener
         return order != 0 ? order : Token.CompareTo(other.Token);
     }
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true if the left ID sorts before the right one.</summary>
     public static bool operator <(AttemptId left, AttemptId right) => left.CompareTo(right) < 0;
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true if the left ID sorts after the right one.</summary>
     public static bool operator >(AttemptId left, AttemptId right) => left.CompareTo(right) > 0;
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true unless the left ID sorts after the right one.</summary>
     public static bool operator <=(AttemptId left, AttemptId right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
+    /// <summary>Returns true unless the left ID sorts before the right one.</summary>
     public static bool operator >=(AttemptId left, AttemptId right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>Run this attempt on this node; report its end with <c>SchedulerCore.OnTaskFinished</c>.</summary>
-/// <param name="Attempt">Which one.</param>
+/// <summary>Tells the host to run an attempt on this node. The host reports the outcome with <c>SchedulerCore.OnTaskFinished</c>.</summary>
+/// <param name="Attempt">The attempt to run.</param>
 /// <param name="Tool">The tool's name.</param>
-/// <param name="Arguments">A JSON object in UTF-8, references resolved.</param>
-/// <param name="Timeout">End it as failed (TIMEOUT) after so long.</param>
+/// <param name="Arguments">A JSON object in UTF-8, in which all references are resolved.</param>
+/// <param name="Timeout">The time after which the host must fail the attempt with TIMEOUT.</param>
 public sealed record StartTask(AttemptId Attempt, string Tool, ReadOnlyMemory<byte> Arguments, TimeSpan Timeout) : Output
 {
     /// <summary>True for an HTTP task whose submitter had the grant <c>http:private</c>.</summary>
     public bool HasPrivateHttp { get; init; }
 
-    /// <summary>The task's name within its workflow, for people.</summary>
+    /// <summary>The task's name within its workflow, for display.</summary>
     public string TaskName { get; init; } = "";
 
-    /// <summary>Null where the attempt's ID says all.</summary>
+    /// <summary>The idempotency key and secret marker, or null if the attempt's ID is sufficient.</summary>
     public CallTerms? Call { get; init; }
 
-    /// <summary>The same for all attempts that are to have one effect.</summary>
+    /// <summary>The key that is shared by all attempts that together should have only one effect.</summary>
     public ulong IdempotencyKey => Call?.IdempotencyKey ?? Attempt.IdempotencyKey;
 }
 
-/// <summary>Stop this attempt if it still runs; its end is reported all the same.</summary>
+/// <summary>Tells the host to stop an attempt if it is still running. The host reports its outcome as usual.</summary>
 public sealed record StopTask(AttemptId Attempt) : Output;
 
-/// <summary>How an attempt ended on its executor.</summary>
-/// <param name="Kind">Succeeded, failed or stopped.</param>
-/// <param name="Output">The result as JSON in UTF-8; where there is none, the <see cref="OutputTail"/> of a program, or nothing.</param>
-/// <param name="Failure">Why it did not succeed; <see cref="TaskFailure.None"/> when it did.</param>
-/// <param name="StartedUnixMs">By the executor's wall clock; shown, never decided on.</param>
-/// <param name="FinishedUnixMs">By the executor's wall clock; shown, never decided on.</param>
+/// <summary>The outcome of an attempt, as reported by the node that ran it.</summary>
+/// <param name="Kind">Whether the attempt succeeded, failed or was stopped.</param>
+/// <param name="Output">
+/// The result, as JSON in UTF-8. If there is no result, this is the encoded <see cref="OutputTail"/> of a program, or empty.
+/// </param>
+/// <param name="Failure">The reason why the attempt didn't succeed, or <see cref="TaskFailure.None"/> if it did.</param>
+/// <param name="StartedUnixMs">The start time by the executor's wall clock. It is only displayed, and no decision depends on it.</param>
+/// <param name="FinishedUnixMs">The finish time by the executor's wall clock. It is only displayed, and no decision depends on it.</param>
 public sealed record AttemptOutcome(
     AttemptOutcomeKind Kind,
     ReadOnlyMemory<byte> Output,
@@ -97,15 +107,15 @@ public sealed record AttemptOutcome(
     long StartedUnixMs,
     long FinishedUnixMs);
 
-/// <summary>The ways an attempt ends on its executor.</summary>
+/// <summary>The ways in which an attempt can finish on its executor.</summary>
 public enum AttemptOutcomeKind : byte
 {
-    /// <summary>With a result.</summary>
+    /// <summary>The attempt returned a result.</summary>
     Succeeded = 1,
 
     /// <summary>The tool reported a failure, or the timeout passed.</summary>
     Failed = 2,
 
-    /// <summary>It was told to stop and did.</summary>
+    /// <summary>The attempt was told to stop, and stopped.</summary>
     Stopped = 3,
 }

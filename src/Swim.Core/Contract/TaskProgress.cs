@@ -3,15 +3,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>How far a running attempt says that it is. Kept in the planner's memory only.</summary>
-/// <param name="Millionths">0 to <see cref="Whole"/>.</param>
-/// <param name="Message">For people; at most <see cref="MessageBytesMax"/>.</param>
+/// <summary>The progress that a running attempt has reported. It is kept only in the planner's memory, and never stored.</summary>
+/// <param name="Millionths">The completed fraction of the work, from 0 to <see cref="Whole"/>.</param>
+/// <param name="Message">A message for people, in at most <see cref="MessageBytesMax"/> bytes.</param>
 public sealed record TaskProgress(int Millionths, string Message)
 {
-    /// <summary>All of the work.</summary>
+    /// <summary>The value of <c>Millionths</c> that means 100%.</summary>
     public const int Whole = 1_000_000;
 
-    /// <summary>Bytes of a message.</summary>
+    /// <summary>The size limit for <c>Message</c>, in bytes.</summary>
     public const int MessageBytesMax = 256;
 
     internal static void Write(ref MessagePackWriter writer, TaskProgress? progress)

@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Matches times from the first bound up to, but not including, the second. A bound of 0 is open.</summary>
+/// <summary>
+/// A time range for filtering a list of workflows. It includes <c>SinceUnixMs</c> and excludes <c>UntilUnixMs</c>. A bound of 0 means no
+/// bound.
+/// </summary>
 internal readonly record struct TimeFilter(long SinceUnixMs, long UntilUnixMs)
 {
     public bool IsSet => this != default;
@@ -11,7 +14,9 @@ internal readonly record struct TimeFilter(long SinceUnixMs, long UntilUnixMs)
     public static TimeFilter Read(ref MessagePackReader reader) =>
         reader.ReadFields(2, static (ref from) => new TimeFilter(from.ReadInt64(), from.ReadInt64()));
 
-    /// <summary>A workflow without such a time passes 0, which matches only if the filter isn't set.</summary>
+    /// <summary>
+    /// Returns true if the time is in the range. Pass 0 for a workflow that has no such time, which matches only if the filter isn't set.
+    /// </summary>
     public bool Admits(long unixMs) => !IsSet || (unixMs != 0 && unixMs >= SinceUnixMs && (UntilUnixMs == 0 || unixMs < UntilUnixMs));
 
     public void Write(ref MessagePackWriter writer)

@@ -4,27 +4,31 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// The buckets that a record tells of. Written before the record with a checksum of its own, so that a reader who cannot read the record
-/// still knows whose state is in doubt. The default is <see cref="Every"/>: what is not named may be any.
+/// The buckets that a record in the write-ahead log affects. The list is written before the record, with its own checksum, so that recovery
+/// knows which buckets may have lost data if the record is damaged. The default value is <see cref="Every"/>, because a record without a
+/// list could affect any bucket.
 /// </summary>
 public readonly struct TouchedBuckets
 {
-    /// <summary>Most buckets that are named one by one; a record that touches more counts as one that touches all.</summary>
+    /// <summary>
+    /// The maximum number of buckets that are listed individually. A record that affects more counts as affecting all buckets.
+    /// </summary>
     public const int NamedMax = 64;
 
+    // This value is stored in place of the count, and means that any bucket may be affected.
     private const ushort EveryMark = ushort.MaxValue;
 
     private readonly int[]? _named;
 
     private TouchedBuckets(int[] named) => _named = named;
 
-    /// <summary>Any bucket.</summary>
+    /// <summary>The value for a record that may affect any bucket.</summary>
     public static TouchedBuckets Every => default;
 
-    /// <summary>No bucket: the record tells of the node alone.</summary>
+    /// <summary>The value for a record that concerns only the node itself, and no bucket.</summary>
     public static TouchedBuckets None { get; } = new([]);
 
-    /// <summary>These buckets; each fits 16 bits. Sorts the list.</summary>
+    /// <summary>Creates the value for the given buckets, each of which must fit in 16 bits. Sorts the list in place.</summary>
     public static TouchedBuckets Of(List<int> buckets)
     {
         buckets.SortOnce();
@@ -32,20 +36,22 @@ public readonly struct TouchedBuckets
         return buckets.Count > NamedMax ? Every : new TouchedBuckets([.. buckets]);
     }
 
-    /// <summary>The buckets, ascending; null for <see cref="Every"/>.</summary>
+    /// <summary>The buckets in ascending order, or null for <see cref="Every"/>.</summary>
     public IReadOnlyList<int>? Named => _named;
 
-    /// <summary>Bytes on disk.</summary>
+    /// <summary>The size on disk, in bytes.</summary>
     internal int Size => 2 + (2 * (_named?.Length ?? 0));
 
-    /// <summary>Writes how many there are, and which.</summary>
+    /// <summary>Writes the count and then each bucket, as little-endian 16-bit numbers.</summary>
     internal void Write(Span<byte> destination)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(destination, _named is null ? EveryMark : (ushort)_named.Length);
         for (var i = 0; i < (_named?.Length ?? 0); i++) BinaryPrimitives.WriteUInt16LittleEndian(destination[(2 + (2 * i))..], (ushort)_named![i]);
     }
 
-    /// <summary>How many bytes <see cref="Write"/> wrote, by its first two; null when it wrote no such thing.</summary>
+    /// <summary>
+    /// Returns the number of bytes that <see cref="Write"/> wrote, based on the first two. Returns null if they aren't a valid count.
+    /// </summary>
     internal static int? SizeOf(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt16LittleEndian(bytes) switch
     {
         EveryMark => 2,
@@ -53,7 +59,7 @@ public readonly struct TouchedBuckets
         _ => null,
     };
 
-    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
+    /// <summary>Reads the output of <see cref="Write"/>.</summary>
     internal static TouchedBuckets Read(ReadOnlySpan<byte> bytes)
     {
         var count = BinaryPrimitives.ReadUInt16LittleEndian(bytes);

@@ -2,23 +2,31 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>Show a workflow.</summary>
-/// <param name="Namespace">Must be the one it was submitted to.</param>
-/// <param name="Id">Which one.</param>
-/// <param name="Wait">Answer when it has ended, or with its state after so long; zero answers at once.</param>
-/// <param name="Known">Unless zero, the fingerprint of what the asker has: answer also as soon as it looks otherwise.</param>
+/// <summary>
+/// Reads the state of a workflow and its tasks, optionally waiting for it to finish or change. The reply is <c>Shown</c>.
+/// </summary>
+/// <param name="Namespace">The namespace to which the workflow was submitted.</param>
+/// <param name="Id">The workflow's ID.</param>
+/// <param name="Wait">How long to wait for the workflow to finish before returning its current state. Zero returns immediately.</param>
+/// <param name="Known">
+/// The fingerprint of the view that the caller already has, or 0. If set, the wait also ends as soon as the view differs.
+/// </param>
 public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, ulong Known = 0) : WorkflowCommand(Namespace, Id)
 {
-    /// <summary>Show this task alone, with its output however large; empty: all tasks.</summary>
+    /// <summary>The only task to return, with its complete output of any size. If empty, all tasks are returned.</summary>
     public string Task { get; init; } = "";
 
-    /// <summary>Show only so many tasks from that index on; null for all. An owner of the first release shows all.</summary>
+    /// <summary>
+    /// The range of task indexes to return, or null for all tasks. An owner that runs the first release always returns all.
+    /// </summary>
     public (int From, int Count)? Page { get; init; }
 
-    /// <summary>The view that <see cref="Known"/> names, if the asker has it. It stays on the asking node.</summary>
+    /// <summary>The view that <see cref="Known"/> identifies, if the caller has it. It isn't forwarded to other nodes.</summary>
     public WorkflowView? Seen { get; init; }
 
-    /// <summary>True: an owner may leave out the tasks that are as in <see cref="Known"/>. Set by the node that passes it on.</summary>
+    /// <summary>
+    /// True if the owner may omit the tasks that are unchanged since the view <see cref="Known"/>. The forwarding node sets this.
+    /// </summary>
     internal bool TakesChanges { get; init; }
 
     internal override bool IsRead => true;
@@ -28,19 +36,19 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
     internal override TimeSpan OwnTime => Wait;
 }
 
-/// <summary>What a workflow looks like.</summary>
+/// <summary>The reply to a <c>GetCommand</c>: the current view of a workflow.</summary>
 public sealed record Shown(WorkflowView View) : Reply
 {
-    /// <summary>Where the view has only some tasks: the index of its first, and how many the workflow has.</summary>
+    /// <summary>If the view has only a page of the tasks, the index of its first task and the workflow's total number of tasks.</summary>
     public (int From, int Total)? Page { get; init; }
 
-    /// <summary>True where the view lacks the tasks that the asking node knows. Only between nodes.</summary>
+    /// <summary>True if the view omits the unchanged tasks that the forwarding node already has. This is used only between nodes.</summary>
     internal bool IsChanges { get; init; }
 }
 
 /// <summary>
-/// A workflow as it is shown: derived from the winning cells of one replica at one moment. <c>SupersededBy</c> is the workflow that has
-/// its idempotency key, where both were submitted during a split.
+/// Describes a workflow to clients. It is a snapshot that is derived from one replica's state at one moment. If two workflows were
+/// submitted with the same idempotency key during a partition, <c>SupersededBy</c> is the one that kept the key.
 /// </summary>
 public sealed record WorkflowView(
     WorkflowId Id,
@@ -55,34 +63,44 @@ public sealed record WorkflowView(
     AckLevel Durable,
     WorkflowId? SupersededBy = null)
 {
-    /// <summary>The name in the submitter's token; empty if there was none.</summary>
+    /// <summary>The name in the submitter's token, or an empty string if there was no token.</summary>
     public string SubmittedBy { get; init; } = "";
 
-    /// <summary>The same of who cancelled it.</summary>
+    /// <summary>The name in the token of the caller who cancelled the workflow, or an empty string.</summary>
     public string CancelledBy { get; init; } = "";
 
-    /// <summary>Who ran what twice and who was given what lost; null where nothing of that kind happened.</summary>
+    /// <summary>
+    /// Reports the tasks that ran twice and the attempts that received a replaced result. It is null if there were no such conflicts.
+    /// </summary>
     public MergeReport? Merges { get; init; }
 
-    /// <summary>Null where it has no labels, no parent and no pause.</summary>
+    /// <summary>The labels, parent and pause state, or null if the workflow has none of them.</summary>
     public RunFacts? Facts { get; init; }
 
-    /// <summary>It is no part of the fingerprint, since it changes with the time, and older owners leave it out.</summary>
+    /// <summary>
+    /// The workflow's activity and key. They aren't part of the view's fingerprint, because they change with time and older owners omit
+    /// them.
+    /// </summary>
     internal RunBrief? Brief { get; init; }
 }
 
-/// <summary>A task as it is shown.</summary>
-/// <param name="Id">Its name within the workflow.</param>
-/// <param name="Tool">What it runs.</param>
-/// <param name="DependsOn">Names of the tasks it waits for.</param>
-/// <param name="State">Where it stands.</param>
-/// <param name="Attempt">The last attempt, from 1; 0 when none was started.</param>
-/// <param name="Executor">The node of that attempt, or none.</param>
-/// <param name="Output">The winning result as JSON in UTF-8; empty when there is none, or where it is left out.</param>
-/// <param name="OutputBytes">The length of the winning result; more than <paramref name="Output"/> has where that is left out.</param>
-/// <param name="Failure">Why it failed, waits or is skipped; null when there is nothing to say.</param>
-/// <param name="StartedUnixMs">When the shown attempt began, by its executor's clock; while it runs, when it was given out, by its owner's; 0 when unknown.</param>
-/// <param name="FinishedUnixMs">When it ended, by the committing owner's clock; 0 when it has not.</param>
+/// <summary>Describes a task to clients. If a task has finished more than once, the view shows the result that won the merge.</summary>
+/// <param name="Id">The task's name within the workflow.</param>
+/// <param name="Tool">The tool that the task runs.</param>
+/// <param name="DependsOn">The names of the tasks that this task depends on.</param>
+/// <param name="State">The task's state.</param>
+/// <param name="Attempt">The number of the latest attempt, starting at 1, or 0 if no attempt has started.</param>
+/// <param name="Executor">The node of the latest attempt, or <c>NodeId.None</c>.</param>
+/// <param name="Output">The result, as JSON in UTF-8. It is empty if there is no result, or if the result was omitted.</param>
+/// <param name="OutputBytes">The size of the result. It exceeds the length of <paramref name="Output"/> if the result was omitted.</param>
+/// <param name="Failure">The reason why the task failed, is waiting or was skipped, or null.</param>
+/// <param name="StartedUnixMs">
+/// The time at which the attempt started, by its executor's clock. While it runs, this is the time at which it was assigned, by the owner's
+/// clock. It is 0 if unknown.
+/// </param>
+/// <param name="FinishedUnixMs">
+/// The time at which the task finished, by the clock of the owner that stored the outcome. It is 0 if the task hasn't finished.
+/// </param>
 public sealed record TaskView(
     string Id,
     string Tool,
@@ -96,18 +114,20 @@ public sealed record TaskView(
     long StartedUnixMs,
     long FinishedUnixMs)
 {
-    /// <summary>How often it was opened again.</summary>
+    /// <summary>The number of times that the task has been reopened.</summary>
     public int Generation { get; init; }
 
-    /// <summary>How far its running attempt is; null where that has said nothing.</summary>
+    /// <summary>The progress of the running attempt, or null if the attempt has reported none.</summary>
     public TaskProgress? Progress { get; init; }
 
-    /// <summary>The child that it runs; null for none.</summary>
+    /// <summary>The child workflow that the task runs, or null.</summary>
     public WorkflowId? Child { get; init; }
 
-    /// <summary>Its attempts that gave no result, the newest first, as many as fit.</summary>
+    /// <summary>The attempts that produced no result, newest first, as far as they fit in the reply.</summary>
     public IReadOnlyList<AttemptView> Attempts { get; init; } = [];
 
-    /// <summary>Names of the tasks of which it was given a result that no longer is the winner, at most <see cref="MergeReport.NamedMax"/>.</summary>
+    /// <summary>
+    /// The names of up to <see cref="MergeReport.NamedMax"/> tasks whose results this task received, and which a merge has since replaced.
+    /// </summary>
     public IReadOnlyList<string> StaleInputs { get; init; } = [];
 }

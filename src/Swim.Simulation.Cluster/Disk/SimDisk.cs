@@ -4,10 +4,10 @@ using Swim.Core.Storage;
 namespace Swim.Simulation.Disk;
 
 /// <summary>
-/// A disk in memory with the manners of a real one: what was not synced may be lost, torn or kept when the power fails. Everything
-/// random comes from the seed given to <see cref="Crash"/>. One per simulated node; it outlives the node's crashes.
-/// Departure from real disks: directory changes survive in order (a journal keeps them so), and synced data never decays by itself.
-/// As on Windows, a file that is open cannot be renamed, replaced or deleted.
+/// An in-memory disk for a simulated node, which survives the node's crashes. As on a real disk, data that wasn't synced may be lost, torn
+/// or kept when the power fails. The generator that is passed to <see cref="Crash"/> makes all random choices.
+/// <para>Unlike on some real disks, directory changes survive in order, as with a journaling file system, and synced data is never
+/// corrupted spontaneously. As on Windows, an open file can't be renamed, replaced or deleted.</para>
 /// </summary>
 public sealed class SimDisk : IDisk
 {
@@ -15,33 +15,42 @@ public sealed class SimDisk : IDisk
     private readonly SortedDictionary<string, SimFileContent> _durableNames = new(StringComparer.Ordinal);
     private readonly List<Action<SortedDictionary<string, SimFileContent>>> _unsyncedNameChanges = [];
     private readonly List<SimFile> _open = [];
+
+    // The number of modifying operations until the power fails, or null if no failure is planned.
     private long? _operationsLeft;
 
-    /// <summary>How often data or the directory was synced.</summary>
+    /// <summary>The number of times that a file or the directory was synced.</summary>
     public long SyncCount { get; private set; }
 
-    /// <summary>How often the power failed or the process was killed.</summary>
+    /// <summary>The number of times that the power failed or the process was killed.</summary>
     public int LifeCount { get; private set; }
 
-    /// <summary>The bytes all files together may take; more gives <see cref="DiskFullException"/>. Default no limit.</summary>
+    /// <summary>
+    /// The maximum total size of all files. Exceeding it throws <see cref="DiskFullException"/>. By default, there is no limit.
+    /// </summary>
     public long CapacityBytes { get; set; } = long.MaxValue;
 
-    /// <summary>Leaves room for so many bytes more than there are now; null: for as many as ever.</summary>
+    /// <summary>Limits the free space to <c>room</c> bytes, or removes the limit if it is null.</summary>
     public void Fill(int? room) => CapacityBytes = room is { } more ? UsedBytes + more : long.MaxValue;
 
-    /// <summary>While true every sync fails with <see cref="DiskSyncException"/> and keeps nothing, as a dying medium does.</summary>
+    /// <summary>
+    /// While this is true, every sync throws <see cref="DiskSyncException"/> and makes nothing durable, as on a failing disk.
+    /// </summary>
     public bool FailsSyncs { get; set; }
 
-    /// <summary>While it is longer than zero a sync takes up to so long; the time is the host's to spend.</summary>
+    /// <summary>If positive, the maximum duration of a slow sync. The host simulates this delay, and the disk itself ignores it.</summary>
     public TimeSpan SlowSyncMax { get; set; }
 
-    /// <summary>No sync of the log returns before this virtual time.</summary>
+    /// <summary>The virtual time before which no sync of the log completes.</summary>
     internal long HangsUntilTicks { get; set; }
 
-    /// <summary>A copy of what is durable: what a crash now would leave at least.</summary>
+    /// <summary>Returns a copy of the durable contents, which any crash would preserve.</summary>
     public SimDiskImage Save() => new([.. _durableNames.Select(static file => KeyValuePair.Create(file.Key, file.Value.Durable))]);
 
-    /// <summary>Another disk in the place of this one, with what <paramref name="image"/> holds and the files that stay. Whoever used it must have ended.</summary>
+    /// <summary>
+    /// Replaces the disk's contents with <paramref name="image"/>, except for the files that <c>stays</c> selects. The process that used
+    /// the disk must have ended.
+    /// </summary>
     public void Load(SimDiskImage image, Predicate<string> stays)
     {
         Kill();
@@ -52,12 +61,15 @@ public sealed class SimDisk : IDisk
         foreach (var (name, bytes) in image.Files) _names[name] = _durableNames[name] = new SimFileContent(bytes);
     }
 
-    /// <summary>The power fails before the next changing operation but <paramref name="operations"/>: from then on all throw <see cref="PowerFailedException"/> until <see cref="Crash"/> or <see cref="Kill"/>.</summary>
+    /// <summary>
+    /// Makes the power fail after <paramref name="operations"/> more modifying operations. From then on, every operation throws
+    /// <see cref="PowerFailedException"/> until <see cref="Crash"/> or <see cref="Kill"/> is called.
+    /// </summary>
     public void FailPowerAfter(long operations) => _operationsLeft = operations;
 
     /// <summary>
-    /// Power off and on: of each file's unsynced writes each survives whole, torn or not at all; of the directory's unsynced changes
-    /// the first few survive. What is left is durable. Files that were open can no longer be used.
+    /// Simulates a power cycle. Each unsynced write survives completely, partly or not at all, and a random prefix of the unsynced
+    /// directory changes survives. Whatever remains is then durable. Files that were open can no longer be used.
     /// </summary>
     public void Crash(Prng prng)
     {
@@ -73,7 +85,10 @@ public sealed class SimDisk : IDisk
         }
     }
 
-    /// <summary>The process dies, the machine does not: all that was written stays readable and what was not synced is still not durable.</summary>
+    /// <summary>
+    /// Simulates the death of the process, but not of the machine. Everything that was written stays readable, but unsynced data still
+    /// isn't durable.
+    /// </summary>
     public void Kill()
     {
         LifeCount++;
@@ -81,7 +96,7 @@ public sealed class SimDisk : IDisk
         _operationsLeft = null;
     }
 
-    /// <summary>Flips one bit, as decay of the medium does. Durable at once.</summary>
+    /// <summary>Flips one bit of a file's durable contents, to simulate corruption.</summary>
     public void FlipBit(string name, long offset, int bit) => Find(name).FlipBit(offset, bit);
 
     /// <inheritdoc/>
@@ -141,23 +156,23 @@ public sealed class SimDisk : IDisk
         _unsyncedNameChanges.Clear();
     }
 
-    /// <summary>Notes that a file is closed; it may be so already.</summary>
+    /// <summary>Records that a file is closed. Closing it again has no effect.</summary>
     internal void Close(SimFile file) => _open.Remove(file);
 
-    /// <summary>Counts a changing operation; throws once the power is off.</summary>
+    /// <summary>Counts a modifying operation, or throws if the power is off.</summary>
     internal void Change()
     {
         DemandPower();
         _operationsLeft--;
     }
 
-    /// <summary>Throws while the power is off.</summary>
+    /// <summary>Throws if the power is off.</summary>
     internal void DemandPower()
     {
         if (_operationsLeft is 0) throw new PowerFailedException();
     }
 
-    /// <summary>Counts a sync of <paramref name="what"/>; throws when syncs fail.</summary>
+    /// <summary>Counts a sync of <paramref name="what"/>, or throws if syncs are set to fail.</summary>
     internal void Sync(string what)
     {
         Change();
@@ -192,5 +207,7 @@ public sealed class SimDisk : IDisk
     private SimFileContent Find(string name) => _names.TryGetValue(name, out var content) ? content : throw new DiskException($"{name}: no such file.");
 }
 
-/// <summary>The simulated power is off: the node that used the disk is to be crashed.</summary>
+/// <summary>
+/// The exception that a <c>SimDisk</c> throws while its power is off. The caller must then crash the node that used the disk.
+/// </summary>
 public sealed class PowerFailedException() : Exception("The power failed.");

@@ -1,8 +1,11 @@
 namespace Swim.Simulation.Disk;
 
-/// <summary>What was durable on a disk at one moment: each file's name and bytes.</summary>
+/// <summary>
+/// A snapshot of the durable files on a <c>SimDisk</c>, with each file's name and contents. Simulations use it as a backup that a disk can
+/// be restored to.
+/// </summary>
 public sealed record SimDiskImage(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Files)
 {
-    /// <summary>A new disk.</summary>
+    /// <summary>The image of an empty disk.</summary>
     public static readonly SimDiskImage Empty = new([]);
 }

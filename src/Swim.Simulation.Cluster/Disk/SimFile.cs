@@ -3,9 +3,10 @@ using Swim.Core.Storage;
 
 namespace Swim.Simulation.Disk;
 
-/// <summary>An open file of a <see cref="SimDisk"/>; of no use once the process that opened it is gone.</summary>
+/// <summary>A handle to an open file on a <see cref="SimDisk"/>. It becomes invalid when the process that opened it crashes.</summary>
 internal sealed class SimFile(SimDisk disk, string name, SimFileContent content) : IDiskFile
 {
+    // The disk's crash count when the file was opened. A different count means that the process has ended.
     private readonly int _life = disk.LifeCount;
     private bool _isClosed;
 

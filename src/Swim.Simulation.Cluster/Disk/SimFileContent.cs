@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Disk;
 
-/// <summary>The bytes of one file: what a reader sees now, what is durable, and the changes in between.</summary>
+/// <summary>
+/// The contents of one file on a <c>SimDisk</c>. It keeps the bytes that readers currently see, the bytes that are durable, and the
+/// unsynced changes between the two, so that a crash can apply some of those changes at random.
+/// </summary>
 internal sealed class SimFileContent
 {
     private const int SectorBytes = 512;
@@ -12,22 +15,22 @@ internal sealed class SimFileContent
     private readonly List<byte> _bytes;
     private readonly List<byte> _durable;
 
-    /// <summary>An empty file.</summary>
+    /// <summary>Creates an empty file.</summary>
     public SimFileContent()
         : this(ReadOnlyMemory<byte>.Empty)
     {
     }
 
-    /// <summary>A file with these bytes, durable.</summary>
+    /// <summary>Creates a file whose contents are already durable.</summary>
     public SimFileContent(ReadOnlyMemory<byte> bytes) => (_bytes, _durable) = ([.. bytes.Span], [.. bytes.Span]);
 
-    /// <summary>A copy of what is durable.</summary>
+    /// <summary>A copy of the durable contents.</summary>
     public ReadOnlyMemory<byte> Durable => _durable.ToArray();
 
-    /// <summary>Length as a reader sees it.</summary>
+    /// <summary>The length that readers see.</summary>
     public long Length => _bytes.Count;
 
-    /// <summary>Copies what a reader sees.</summary>
+    /// <summary>Copies from the current contents, and returns the number of bytes.</summary>
     public int Read(long offset, Span<byte> destination)
     {
         var count = (int)Math.Clamp(_bytes.Count - offset, 0, destination.Length);
@@ -35,7 +38,7 @@ internal sealed class SimFileContent
         return count;
     }
 
-    /// <summary>Changes what a reader sees.</summary>
+    /// <summary>Writes to the current contents. The change isn't durable until it is synced.</summary>
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
         var change = new Change((int)offset, bytes.ToArray(), null);
@@ -43,7 +46,7 @@ internal sealed class SimFileContent
         _unsynced.Add(change);
     }
 
-    /// <summary>Changes the length a reader sees.</summary>
+    /// <summary>Sets the current length. The change isn't durable until it is synced.</summary>
     public void Truncate(long length)
     {
         var change = new Change(0, [], (int)length);
@@ -51,14 +54,14 @@ internal sealed class SimFileContent
         _unsynced.Add(change);
     }
 
-    /// <summary>Makes durable what a reader sees.</summary>
+    /// <summary>Makes all changes durable.</summary>
     public void Sync()
     {
         foreach (var change in _unsynced) change.ApplyTo(_durable);
         _unsynced.Clear();
     }
 
-    /// <summary>Keeps of each unsynced change all, a part or nothing.</summary>
+    /// <summary>Simulates a power failure, which keeps each unsynced change completely, partly or not at all.</summary>
     public void Crash(Prng prng)
     {
         foreach (var change in _unsynced) Survive(change, prng);
@@ -93,7 +96,7 @@ internal sealed class SimFileContent
         }
     }
 
-    // Sectors reach the medium in any order, so any subset of them may have.
+    // Sectors can reach the disk in any order, so any subset of them may survive.
     private void SurviveBySectors(Change change, Prng prng)
     {
         if (change.Length is not null && prng.Chance(500)) change.ApplyTo(_durable);
@@ -106,7 +109,9 @@ internal sealed class SimFileContent
         }
     }
 
-    /// <summary>A write of <paramref name="Bytes"/> at <paramref name="Offset"/>, or a new <paramref name="Length"/>.</summary>
+    /// <summary>
+    /// Either a write of <paramref name="Bytes"/> at <paramref name="Offset"/>, or a change of the file's <paramref name="Length"/>.
+    /// </summary>
     private sealed record Change(int Offset, byte[] Bytes, int? Length)
     {
         public void ApplyTo(List<byte> content)
@@ -114,7 +119,7 @@ internal sealed class SimFileContent
             var before = content.Count;
             CollectionsMarshal.SetCount(content, Length ?? Math.Max(before, Bytes.Length == 0 ? 0 : Offset + Bytes.Length));
             var bytes = CollectionsMarshal.AsSpan(content);
-            // The list may still have what was cut off earlier.
+            // The list's array may still contain bytes from before an earlier truncation.
             if (bytes.Length > before) bytes[before..].Clear();
             if (Bytes.Length > 0) Bytes.CopyTo(bytes[Offset..]);
         }

@@ -1,23 +1,28 @@
 namespace Swim.Simulation.Network;
 
-/// <summary>Which links are cut, each direction by itself. Cuts of several causes add up: a link is whole when all are mended.</summary>
+/// <summary>
+/// Tracks which links of the simulated network are cut, to simulate partitions. Each direction is separate. Overlapping cuts are counted,
+/// so a link works again only when all its cuts have been repaired.
+/// </summary>
 public sealed class Cuts(int nodes)
 {
     private readonly int[] _causes = new int[nodes * nodes];
 
-    /// <summary>True when nothing gets from one to the other.</summary>
+    /// <summary>Returns true if the link from one node to the other is cut.</summary>
     public bool Has(int from, int to) => _causes[(from * nodes) + to] > 0;
 
-    /// <summary>Cuts every link from a node of the one side to a node of the other, in this direction only.</summary>
+    /// <summary>Cuts every link from a node in <c>from</c> to a node in <c>to</c>, in this direction only.</summary>
     public void Cut(IReadOnlyList<int> from, IReadOnlyList<int> to) => Change(from, to, 1);
 
-    /// <summary>Takes back one <see cref="Cut"/> of the same sides.</summary>
+    /// <summary>Repairs one earlier <see cref="Cut"/> with the same arguments.</summary>
     public void Mend(IReadOnlyList<int> from, IReadOnlyList<int> to) => Change(from, to, -1);
 
-    /// <summary>Mends all.</summary>
+    /// <summary>Repairs all links.</summary>
     public void Clear() => Array.Clear(_causes);
 
-    /// <summary>The sides of a cut in a cluster of which only the first <paramref name="count"/> nodes are there; null where one side is empty.</summary>
+    /// <summary>
+    /// Restricts the two sides of a cut to the first <paramref name="count"/> nodes. Returns null if a side becomes empty.
+    /// </summary>
     internal static (IReadOnlyList<int> From, IReadOnlyList<int> To)? Within(IReadOnlyList<int> from, IReadOnlyList<int> to, int count)
     {
         var (left, right) = (from.Where(node => node < count).ToList(), to.Where(node => node < count).ToList());

@@ -4,8 +4,8 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Network;
 
 /// <summary>
-/// The streams between nodes, one for each ordered pair and lane: frames arrive in the order in which they were sent, or not at
-/// all. A cut, seen when the next frame would arrive, or the end of a process breaks a stream; the next frame opens another.
+/// Simulates the TCP streams between nodes. There is one for each sender, receiver and lane, and its frames arrive in order or not at all.
+/// A stream breaks if a process ends, or if its link is cut when a frame would arrive. The next frame then opens a new connection.
 /// </summary>
 internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int nodes)
 {
@@ -17,7 +17,7 @@ internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int no
 
     private readonly FrameStream?[] _streams = new FrameStream?[nodes * nodes * Lanes];
 
-    /// <summary>Sends a frame; it is under way for <paramref name="delay"/> at least.</summary>
+    /// <summary>Sends a frame, which arrives after <paramref name="delay"/> at the earliest.</summary>
     public void Send(int from, int to, PeerLane lane, ReadOnlyMemory<byte> frame, TimeSpan delay)
     {
         var stream = _streams[PlaceOf(from, to, (int)lane)] ??= new FrameStream(from, to);
@@ -27,7 +27,7 @@ internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int no
         Expect(stream, stream.LastDueTicks);
     }
 
-    /// <summary>Breaks every stream from or to the node. Returns who had one to it.</summary>
+    /// <summary>Breaks every stream from or to the node. Returns the peers that had a stream to it.</summary>
     public IReadOnlyList<int> Break(int node)
     {
         List<int> peers = [];
@@ -64,7 +64,7 @@ internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int no
         }));
     }
 
-    // Each expectation takes the first waiting frame, whichever frame it was set for: so the order holds.
+    // Each delivery event takes the oldest frame, regardless of the frame that it was scheduled for, which preserves the order.
     private void Take(FrameStream stream)
     {
         var (frame, sentTicks) = stream.Waiting.Peek();
@@ -94,6 +94,7 @@ internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int no
 
         public long LastDueTicks { get; set; }
 
+        /// <summary>Incremented when the stream breaks, so that deliveries that were scheduled earlier are ignored.</summary>
         public int Connection { get; set; }
     }
 }

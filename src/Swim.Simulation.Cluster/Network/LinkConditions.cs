@@ -2,20 +2,24 @@ using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Network;
 
-/// <summary>What the network does to what it carries, the same on every link. Chances are in thousandths.</summary>
-/// <param name="LostPerMille">Never arrives.</param>
-/// <param name="DoubledPerMille">Arrives twice, each copy with its own delay.</param>
-/// <param name="LatePerMille">Arrives up to <paramref name="LateMax"/> later than the delay says, so later ones overtake it.</param>
-/// <param name="DelayMin">Shortest way.</param>
-/// <param name="DelayMax">Longest way; the delay is uniform between the two, which also reorders.</param>
-/// <param name="LateMax">How late a late one can be.</param>
+/// <summary>
+/// The loss, duplication and delay that the simulated network applies to packets on every link. Probabilities are in thousandths.
+/// </summary>
+/// <param name="LostPerMille">The probability that a packet is lost.</param>
+/// <param name="DoubledPerMille">The probability that a packet arrives twice, each copy with its own delay.</param>
+/// <param name="LatePerMille">
+/// The probability that a packet is delayed by up to <paramref name="LateMax"/> more, so that later packets overtake it.
+/// </param>
+/// <param name="DelayMin">The minimum delay.</param>
+/// <param name="DelayMax">The maximum delay. Delays are uniformly distributed, which also reorders packets.</param>
+/// <param name="LateMax">The maximum extra delay of a late packet.</param>
 public readonly record struct LinkConditions(
     int LostPerMille, int DoubledPerMille, int LatePerMille, TimeSpan DelayMin, TimeSpan DelayMax, TimeSpan LateMax)
 {
-    /// <summary>One data centre on a good day: 0.2 to 1 ms, nothing lost.</summary>
+    /// <summary>A healthy network within one data center, with a delay of 0.2 to 1 ms and no loss.</summary>
     public static readonly LinkConditions Calm = new(0, 0, 0, TimeSpan.FromMilliseconds(0.2), TimeSpan.FromMilliseconds(1), TimeSpan.Zero);
 
-    /// <summary>Draws how long one packet is under way.</summary>
+    /// <summary>Returns a random delay for one packet.</summary>
     public TimeSpan Delay(Prng prng)
     {
         var delay = prng.Between(DelayMin, DelayMax);
@@ -23,15 +27,20 @@ public readonly record struct LinkConditions(
     }
 }
 
-/// <summary>What a stream between two nodes does when the network is bad.</summary>
+/// <summary>Specifies how the simulated streams between nodes behave when the network fails.</summary>
 public enum StreamManner : byte
 {
-    /// <summary>As TCP with short timeouts: in order, and a cut loses what is under way.</summary>
+    /// <summary>Like TCP with short timeouts. Frames arrive in order, and a cut loses the frames in flight.</summary>
     Breaks,
 
-    /// <summary>As TCP with long timeouts: in order, and a cut delays what is under way until it is mended, or loses it after a while.</summary>
+    /// <summary>
+    /// Like TCP with long timeouts. Frames arrive in order, and a cut delays them until it is repaired, or loses them after a while.
+    /// </summary>
     Holds,
 
-    /// <summary>Worse than TCP: each frame fares as a datagram. The cores must stand it, since connections come and go.</summary>
+    /// <summary>
+    /// Worse than TCP. Each frame can be lost, duplicated or reordered like a datagram. The cores must tolerate that, because real
+    /// connections are lost and reopened.
+    /// </summary>
     Harsh,
 }

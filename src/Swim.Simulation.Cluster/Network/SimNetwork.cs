@@ -5,12 +5,12 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Network;
 
 /// <summary>
-/// The network between the simulated nodes: decides from its own seed what becomes of each packet. Carries bytes only. Nobody is
-/// told of a loss, but for a push-pull call, which fails.
+/// The network between simulated nodes. It carries only bytes, and uses its own random number generator to delay, drop and duplicate them.
+/// A sender isn't told about a loss, except that a call, such as a push-pull, fails.
 /// </summary>
 public sealed class SimNetwork
 {
-    // A call over a cut link hangs for as long as a caller waits; to a machine that runs without the process it fails at once.
+    // A call over a cut link fails only after this timeout. A call to a running machine without the process fails at once.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Timeline _timeline;
@@ -25,22 +25,22 @@ public sealed class SimNetwork
         _streams = new FrameStreams(timeline, this, receivers.Length);
     }
 
-    /// <summary>What happens on every link.</summary>
+    /// <summary>The loss, duplication and delay on every link.</summary>
     public LinkConditions Conditions { get; set; } = LinkConditions.Calm;
 
-    /// <summary>What streams do when the network is bad.</summary>
+    /// <summary>How streams behave when the network fails.</summary>
     public StreamManner Manner { get; set; }
 
     /// <summary>The links that carry nothing.</summary>
     public Cuts Cuts { get; }
 
-    /// <summary>The links that carry no packets, as behind a firewall that knows only TCP.</summary>
+    /// <summary>The links that carry no UDP packets, as behind a firewall that allows only TCP.</summary>
     public Cuts PacketCuts { get; }
 
-    /// <summary>What it carried and lost.</summary>
+    /// <summary>The traffic statistics.</summary>
     public NetworkCounters Counters { get; } = new();
 
-    /// <summary>Sends a packet.</summary>
+    /// <summary>Sends a UDP packet.</summary>
     public void SendDatagram(int from, int to, ReadOnlyMemory<byte> packet)
     {
         Counters.Datagrams++;
@@ -48,7 +48,7 @@ public sealed class SimNetwork
         Scatter(from, to, EventKind.Datagram, packet);
     }
 
-    /// <summary>Sends a frame over the stream of that lane.</summary>
+    /// <summary>Sends a frame over the stream for the given lane.</summary>
     public void SendFrame(int from, int to, PeerLane lane, ReadOnlyMemory<byte> frame)
     {
         Counters.Frames++;
@@ -58,8 +58,9 @@ public sealed class SimNetwork
     }
 
     /// <summary>
-    /// Calls push-pull, or ping over gRPC; exactly one is called back, unless the caller's life ends first: <paramref name="onRefused"/>, or else
-    /// <paramref name="onFailed"/>, where the machine runs without the process.
+    /// Simulates a gRPC call for a push-pull (an exchange of member lists) or a ping. Exactly one callback is invoked, unless the caller's
+    /// process ends first. If the target machine is running without the process, that is <paramref name="onRefused"/> if it is set, and
+    /// otherwise <paramref name="onFailed"/>.
     /// </summary>
     internal void Call(int from, int to, ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>> onReply, Action onFailed, EventKind kind = EventKind.PushPull, Action? onRefused = null)
     {
@@ -81,7 +82,8 @@ public sealed class SimNetwork
     }
 
     /// <summary>
-    /// A process ended: its connections are gone, and what was under way on them. Its machine, unless that lost its power, tells all that had one to it and hear it.
+    /// Closes the connections of a process that has ended, and drops their frames. Unless the machine has lost power, every reachable peer
+    /// that had a connection to it is notified.
     /// </summary>
     public void BreakStreams(int node)
     {
@@ -92,10 +94,13 @@ public sealed class SimNetwork
         }
     }
 
-    /// <summary>Draws how long something is under way now; a stream resends what is lost, which takes time instead.</summary>
+    /// <summary>Returns a random delay for data on a TCP connection. TCP retransmits lost packets, so a loss adds time instead.</summary>
     internal TimeSpan Delay() => Conditions.Delay(_prng) + (_prng.Chance(Conditions.LostPerMille) ? TimeSpan.FromMilliseconds(200) : TimeSpan.Zero);
 
-    /// <summary>Something reaches a node; while it is paused it waits in the node's buffers.</summary>
+    /// <summary>
+    /// Delivers a packet or frame to a node, or drops it if the node is down or cut off. If the node is paused, the delivery waits until it
+    /// resumes.
+    /// </summary>
     internal void Arrive(int from, int to, EventKind kind, ReadOnlyMemory<byte> bytes)
     {
         var receiver = _receivers[to];
@@ -139,21 +144,21 @@ public sealed class SimNetwork
     }
 }
 
-/// <summary>What a network carried and lost.</summary>
+/// <summary>The traffic statistics of a <c>SimNetwork</c>.</summary>
 public sealed class NetworkCounters
 {
-    /// <summary>Packets sent.</summary>
+    /// <summary>The number of UDP packets sent.</summary>
     public long Datagrams { get; set; }
 
-    /// <summary>Frames sent over streams.</summary>
+    /// <summary>The number of frames sent over streams.</summary>
     public long Frames { get; set; }
 
-    /// <summary>Push-pull calls begun.</summary>
+    /// <summary>The number of calls started, such as push-pulls.</summary>
     public long Calls { get; set; }
 
-    /// <summary>Bytes of all of these.</summary>
+    /// <summary>The total size of all packets, frames and call requests.</summary>
     public long Bytes { get; set; }
 
-    /// <summary>Packets and frames that did not arrive.</summary>
+    /// <summary>The number of packets and frames that didn't arrive.</summary>
     public long Lost { get; set; }
 }

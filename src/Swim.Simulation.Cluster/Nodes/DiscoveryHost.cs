@@ -6,8 +6,10 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// Renews a member's registration in the <see cref="DiscoveryTable"/>, and holds back acknowledgments as
-/// <see cref="AcknowledgmentVeto"/> demands. Nodes still find their cluster through the seed name.
+/// Simulates database discovery for an ephemeral node, which has no persistent disk. It renews the node's registration in the
+/// <see cref="DiscoveryTable"/>. A node that may have the only copy of a job must first flag its registration, which prevents its removal,
+/// so this class also delays acknowledgments as <see cref="AcknowledgmentVeto"/> requires. Nodes still find their cluster through the seed
+/// name.
 /// </summary>
 internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess process)
 {
@@ -21,17 +23,21 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
     private readonly SortedDictionary<int, (TimeSpan RenewedAt, TimeSpan SeenAt)> _seen = [];
     private readonly List<Action> _waiting = [];
     private bool _wantsFlag;
+
+    // True if the table has this node's flag, and the flag permits acknowledgments.
     private bool _isProtected;
+
+    // Identifies the latest scheduled renewal, so that earlier timers are ignored.
     private long _round;
 
-    /// <summary>The members that must not be removed, or null while this node can't tell.</summary>
+    /// <summary>The members that must not be removed, or null while this node can't determine them.</summary>
     public SeedList? Running { get; private set; }
 
     private TimeSpan Elapsed => new(world.Timeline.Ticks);
 
     private MembersSnapshot Members => process.Membership.Members;
 
-    /// <summary>Begins to renew, once the node has joined.</summary>
+    /// <summary>Starts renewing the registration. Call it once the node has joined.</summary>
     public void Start(bool hasData)
     {
         _veto.MayBeRemoved = hasData;
@@ -39,7 +45,9 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
         else RenewAfter(world.Network.Delay());
     }
 
-    /// <summary>Passes a reply to the client. An acknowledgment may wait for the flag, and becomes an error after a timeout.</summary>
+    /// <summary>
+    /// Passes a reply to the client. An acknowledgment may have to wait for the flag, and becomes an error after a timeout.
+    /// </summary>
     public void Guard(Command command, Reply reply, Action<Reply> onReply)
     {
         if (reply is not Submitted submitted)
@@ -67,7 +75,7 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
         });
     }
 
-    /// <summary>Acknowledges as soon as the table has this node's flag, unless that takes too long.</summary>
+    /// <summary>Calls <c>acknowledge</c> as soon as the table has this node's flag, or <c>onTimeout</c> if that takes too long.</summary>
     public void WhenFlagged(Action acknowledge, Action? onTimeout = null)
     {
         RequestFlag();

@@ -1,6 +1,9 @@
 namespace Swim.Simulation.Nodes;
 
-/// <summary>The database table in which the members register. Reading it and renewing a registration is one atomic step.</summary>
+/// <summary>
+/// The simulated database table in which ephemeral members register for discovery. Reading the table and renewing a registration happen in
+/// one atomic step.
+/// </summary>
 internal sealed class DiscoveryTable
 {
     /// <summary>The time between renewals. It is a third of a real node's, so that registrations expire within a short run.</summary>

@@ -8,8 +8,9 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// The log writer of one life: one sync serves everything that came while the one before it ran. A sync takes virtual time, and what
-/// came meanwhile waits for the next. Positions go on from the recovered records.
+/// Simulates the log writer thread of one node process, on a <c>SimDisk</c>. Like the real writer, it uses group commit: a sync takes
+/// virtual time, and the records that arrive meanwhile all go into the next sync. It also writes checkpoints, one piece per sync. Log
+/// positions continue from the recovered records.
 /// </summary>
 internal sealed class DiskLog
 {
@@ -30,10 +31,13 @@ internal sealed class DiskLog
     private bool _isFull;
     private long _synced;
 
-    // At most one is taken from the kernel and not yet written.
+    // The checkpoint piece that has been taken from the kernel, but not yet written. There is at most one.
     private CheckpointPiece? _piece;
 
-    /// <summary>Opens the log, giving all that is found in it to <paramref name="kernel"/>. Only where the medium decayed may something durable be missing.</summary>
+    /// <summary>
+    /// Opens the log, and replays it into <paramref name="kernel"/>. Durable data may be missing only if <c>acceptsDamage</c> is true,
+    /// after the disk was corrupted on purpose.
+    /// </summary>
     public DiskLog(NodeSetup setup, ProcessLife life, SimWorld world, Prng prng, SimDisk disk, StateKernel kernel, Action<long> onDurable, bool acceptsDamage)
     {
         (_setup, _life, _world, _prng, _kernel, _onDurable) = (setup, life, world, prng, kernel, onDurable);
@@ -46,29 +50,34 @@ internal sealed class DiskLog
         world.Observers.OnLogOpened(setup.Index, kernel);
     }
 
-    /// <summary>Told when the disk has no room for a record, and when it has again; meanwhile records wait.</summary>
+    /// <summary>
+    /// Called with true when the disk has no space for a record, and with false when it has space again. Records wait in the meantime.
+    /// </summary>
     public required Action<bool> OnFullChanged { get; init; }
 
-    /// <summary>Has the kernel end its turn, and hand in the record.</summary>
+    /// <summary>Makes the kernel end its current turn, and append that turn's record.</summary>
     public required Action EndTurn { get; init; }
 
-    /// <summary>How many checkpoints this life completed.</summary>
+    /// <summary>The number of checkpoints that this process has completed.</summary>
     public int Checkpoints { get; private set; }
 
-    /// <summary>How many buckets could not be read from the checkpoint.</summary>
+    /// <summary>The number of buckets that couldn't be read from the checkpoint.</summary>
     public int DamagedBuckets { get; }
 
-    /// <summary>How many places of the log could not be read.</summary>
+    /// <summary>The number of damaged regions in the log.</summary>
     public int DamagedPlaces { get; }
 
-    /// <summary>Gives what lies aside, of lives that were removed, to the node's lost-and-found.</summary>
+    /// <summary>
+    /// Passes the quarantined logs, from before the node was removed from the cluster, to the replica so that it can find unreplicated
+    /// data.
+    /// </summary>
     public void ReadAside(ReplicaCore replica)
     {
         QuarantinedLog.Read(_disk, OptionsOf(_setup), replica.AsideReceiver);
         replica.BeginUnreplicatedData();
     }
 
-    /// <summary>Hands a record to the writer.</summary>
+    /// <summary>Queues a record for the next sync.</summary>
     public void Append(Persist record)
     {
         _world.Timeline.Trace.Add(_world.Timeline.Ticks, _setup.Index, EventKind.Append, record.Record.Span);
@@ -77,14 +86,14 @@ internal sealed class DiskLog
         if (!_isSyncing) BeginSync();
     }
 
-    /// <summary>The process ends while the disk goes on: what the writer had begun may or may not get done.</summary>
+    /// <summary>Simulates the end of the process without a power failure. A write in progress may or may not complete.</summary>
     public void Kill(SimDisk disk)
     {
         if (_isSyncing && _prng.Chance(500)) WriteAll();
         disk.Kill();
     }
 
-    /// <summary>The power fails, perhaps in the middle of the sync that runs.</summary>
+    /// <summary>Simulates a power failure, possibly in the middle of the current sync.</summary>
     public void CutPower(SimDisk disk)
     {
         if (_isSyncing)
@@ -96,7 +105,7 @@ internal sealed class DiskLog
             }
             catch (PowerFailedException)
             {
-                // As asked for: part of the write may be on the medium.
+                // This is the intended failure. Part of the write may have reached the disk.
             }
         }
 
@@ -163,7 +172,7 @@ internal sealed class DiskLog
         TellDurable();
     }
 
-    // Only now: a file that was full made the log sync once more.
+    // Reports the log's actual durable position. It can be beyond the last sync, because the log also syncs when a file is full.
     private void TellDurable()
     {
         if (_log.DurablePosition == _synced) return;
@@ -178,7 +187,7 @@ internal sealed class DiskLog
         _onDurable(position);
     }
 
-    // The records first, in the order in which they came before the piece.
+    // The records are written first, because they were produced before the checkpoint piece.
     private CheckpointStep? WriteAll()
     {
         _log.Flush();

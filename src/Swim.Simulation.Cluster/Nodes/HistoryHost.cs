@@ -8,8 +8,9 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// Carries out one life's jobs on history files. A job runs some time after it was given, and its result comes later again, so that
-/// changes overtake it at both moments. Where the world says so, some take long and some fail.
+/// Runs the operations on history files (archives of finished workflows) for one simulated process. An operation runs after a delay, and
+/// its result arrives after another, so that other changes can overtake it at both points. If the scenario asks for it, some operations are
+/// slow and some fail.
 /// </summary>
 internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, SimDisk disk, PackCopies copies, Prng prng)
 {
@@ -18,6 +19,8 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
     private static readonly TimeSpan SlowRead = TimeSpan.FromMilliseconds(100);
 
     private readonly HistoryDisk _files = new(disk, CacheBytes);
+
+    // For each lane, the time at which its last operation completes. A lane runs one operation at a time.
     private readonly long[] _freeTicks = new long[Enum.GetValues<HistoryLane>().Length];
     private WriteFile? _writing;
 
@@ -37,7 +40,7 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
         });
     }
 
-    /// <summary>The power is about to fail, perhaps in the middle of a file.</summary>
+    /// <summary>Simulates a power failure in the middle of the file that is being written, if there is one.</summary>
     public void CutPower()
     {
         if (_writing is null) return;
@@ -48,7 +51,7 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
         }
         catch (PowerFailedException)
         {
-            // As asked for: a part of the file may be on the medium.
+            // This is the intended failure. Part of the file may have reached the disk.
         }
     }
 

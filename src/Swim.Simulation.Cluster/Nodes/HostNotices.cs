@@ -3,14 +3,19 @@ using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>One call of the kernel served several timers.</summary>
+/// <summary>
+/// Reports that one call of the kernel handled several timers. The notices in this file come from the simulated host instead of the core,
+/// so that scenarios can count these events.
+/// </summary>
 internal sealed record TimersMerged(int SavedCalls) : Notice;
 
-/// <summary>A submission was rejected before it reached the kernel.</summary>
+/// <summary>Reports that a submission was rejected under load, before it reached the kernel.</summary>
 internal sealed record AdmissionRejected(WorkflowId Id) : Notice;
 
-/// <summary>A job was stored, but the client got an error because the node couldn't flag its registration in time.</summary>
+/// <summary>
+/// Reports that a job was stored, but the client got an error because the node couldn't flag its discovery registration in time.
+/// </summary>
 internal sealed record AcknowledgmentVetoed(WorkflowId Id) : Notice;
 
-/// <summary>A node with database discovery acknowledged a job with fewer copies than the client requested.</summary>
+/// <summary>Reports that a node with database discovery acknowledged a job with fewer copies than the client requested.</summary>
 internal sealed record AcknowledgedWithoutCopies(WorkflowId Id) : Notice;

@@ -5,14 +5,14 @@ using Swim.Core.Replication;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>Builds the two cores of a life as the real node does.</summary>
+/// <summary>Creates the two production state machines of a simulated node, in the same way as a real node does.</summary>
 internal static class KernelFactory
 {
-    /// <summary>The state core.</summary>
+    /// <summary>Creates the core that stores and plans workflows.</summary>
     public static ReplicaCore Replica(ReplicaSettings settings, SimWorld world, Prng prng, PackCopies copies) =>
         world.Sealing is null ? new ReplicaCore(settings, prng) : new ReplicaCore(settings, prng, copies.WithPacks);
 
-    /// <summary>The settings of the state core.</summary>
+    /// <summary>Creates the settings for <c>ReplicaCore</c>, including the scenario's overrides.</summary>
     public static ReplicaSettings Settings(NodeSetup setup, SimWorld world, IEnumerable<NodeId> known) =>
         world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. known] });
 
@@ -26,6 +26,6 @@ internal static class KernelFactory
         HastensSettling = setup.InitialMembers > 0,
     };
 
-    /// <summary>The scheduling core.</summary>
+    /// <summary>Creates the core that manages the node's slots and runs attempts.</summary>
     public static SchedulerCore Scheduler(NodeSetup setup) => new(setup.Meta.Slots);
 }

@@ -3,41 +3,44 @@ using Swim.Core.Primitives;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// The clocks of a simulated machine: the time since boot, which may run too fast or too slowly, and the wall clock, which runs with it and may be set.
+/// The hardware clocks of a simulated machine, as functions of virtual time. The boot clock can drift. The wall clock drifts with it, and
+/// can also be set to a wrong time.
 /// </summary>
 internal sealed class MachineClock(TimeSpan skew)
 {
-    // 2026-01-01 UTC in milliseconds since 1970: the moment at which every run starts.
+    // The time at which every run starts, 2026-01-01 UTC, in Unix milliseconds.
     private const long StartUnixMs = 1_767_225_600_000;
     private const long Million = 1_000_000;
 
     private long _driftFromTicks;
     private long _driftedTicks;
 
-    /// <summary>How far the wall clock was set ahead, or back where negative, beside the small skew that every node has.</summary>
+    /// <summary>
+    /// How far the wall clock has been set ahead, in addition to the node's small fixed skew. A negative value sets it back.
+    /// </summary>
     public TimeSpan Ahead { get; set; }
 
-    /// <summary>How far the wall clock has stepped, beside <see cref="Ahead"/>.</summary>
+    /// <summary>How far the wall clock has been stepped, in addition to <see cref="Ahead"/>.</summary>
     public TimeSpan Step { get; set; }
 
-    /// <summary>By how many millionths the time since boot runs too fast.</summary>
+    /// <summary>How much too fast the clocks run, in parts per million.</summary>
     public long DriftPpm { get; private set; }
 
-    /// <summary>From now on it runs so much too fast.</summary>
+    /// <summary>Changes the drift rate from now on, and keeps the drift that has accumulated.</summary>
     public void Drift(long nowTicks, long ppm)
     {
         _driftedTicks = Drifted(nowTicks);
         (_driftFromTicks, DriftPpm) = (nowTicks, ppm);
     }
 
-    /// <summary>Milliseconds since the machine started.</summary>
+    /// <summary>Returns the milliseconds since the machine started.</summary>
     public long BootMs(long nowTicks) => (nowTicks + Drifted(nowTicks)) / Now.TicksPerMs;
 
-    /// <summary>Milliseconds since 1970.</summary>
+    /// <summary>Returns the wall clock's time in Unix milliseconds.</summary>
     public long WallMs(long nowTicks) =>
         StartUnixMs + ((nowTicks + Drifted(nowTicks) + skew.Ticks + Ahead.Ticks + Step.Ticks) / Now.TicksPerMs);
 
-    /// <summary>What a clock without fault would show.</summary>
+    /// <summary>Returns the time that a correct clock would show, in Unix milliseconds.</summary>
     public static long TrueMs(long nowTicks) => StartUnixMs + (nowTicks / Now.TicksPerMs);
 
     private long Drifted(long nowTicks) => _driftedTicks + ((nowTicks - _driftFromTicks) / Million * DriftPpm);

@@ -8,12 +8,13 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// The host of one life's membership core: hands it packets, push-pull and timers, and does what its outbox asks. What must outlive
-/// the process goes to the node's disk as in the real node: the epoch and the known members.
+/// Hosts the membership state machine (<c>MembershipCore</c>) in one simulated process. It passes in packets, calls and timers, and
+/// performs the core's outputs on the simulated network. As on a real node, the epoch (the start counter) and the known members are saved
+/// on disk, so that they survive a restart.
 /// </summary>
 internal sealed class MembershipHost
 {
-    /// <summary>The file with the boot counter.</summary>
+    /// <summary>The name of the file that stores the epoch.</summary>
     public const string EpochFile = "epoch";
 
     private const string KnownFile = "known";
@@ -26,11 +27,13 @@ internal sealed class MembershipHost
     private readonly MembershipCore _core;
     private readonly Outbox _outbox = new();
     private readonly SortedDictionary<long, Action<ReadOnlyMemory<byte>?>> _calls = [];
+
+    // The epoch in which the node's current log was started.
     private readonly ulong _stateSince;
     private readonly bool _hasData;
     private long _lastCall;
 
-    /// <summary>Prepares a life: reads what the disk knows of earlier ones.</summary>
+    /// <summary>Prepares a new process from the files that earlier processes left on the disk, and increments the epoch.</summary>
     public MembershipHost(NodeSetup setup, ulong number, ProcessLife life, NodeClock clock, SimWorld world, IDisk disk)
     {
         (_setup, _life, _clock, _world, _disk) = (setup, life, clock, world, disk);
@@ -43,65 +46,65 @@ internal sealed class MembershipHost
         _core = new MembershipCore(saved, new SwimOptions(), new Prng(StableHash.Of(world.Seed, setup.Id.Value, number)));
     }
 
-    /// <summary>The boot counter of this life.</summary>
+    /// <summary>The epoch of this process.</summary>
     public ulong Epoch { get; }
 
     /// <summary>The members as this node sees them.</summary>
     public MembersSnapshot Members => _core.Members;
 
-    /// <summary>True once the node may serve.</summary>
+    /// <summary>True once the node has joined, and may serve requests.</summary>
     public bool IsReady => _core.IsReady;
 
-    /// <summary>Told of every change of the members.</summary>
+    /// <summary>Called whenever the member list changes.</summary>
     public Action<MembersSnapshot>? OnMembers { get; set; }
 
-    /// <summary>Told each round trip.</summary>
+    /// <summary>Called with each measured round-trip time.</summary>
     public Action<NodeId, TimeSpan>? OnRoundTrip { get; set; }
 
-    /// <summary>Told when the others hold that this node was removed, up to which epoch.</summary>
+    /// <summary>Called if the other members report that this node was removed, with the last epoch that the removal covers.</summary>
     public Action<ulong>? OnDeclaredLeft { get; set; }
 
-    /// <summary>Told of a dead member that the platform has dropped.</summary>
+    /// <summary>Called for a dead member that the platform no longer lists.</summary>
     public Action<NodeId>? OnDropped { get; set; }
 
     /// <summary>Lists the running members once this node has joined. It is null without database discovery.</summary>
     public DiscoveryHost? Discovery { get; set; }
 
-    /// <summary>Begins.</summary>
+    /// <summary>Starts the membership protocol.</summary>
     public void Start() => Give((now, outbox) => _core.Start(now, outbox));
 
-    /// <summary>The state core knows of these removed members.</summary>
+    /// <summary>Passes the removed members that the state core knows of to the membership core.</summary>
     public void OnRemovals(IReadOnlyList<Removal> removals) =>
         Give((now, outbox) => _core.OnRemovals(now, removals.Select(static removal => KeyValuePair.Create(removal.Node, removal.Epoch)), outbox));
 
-    /// <summary>The state core knows that the cluster uses this language level.</summary>
+    /// <summary>Passes the cluster's language level from the state core to the membership core.</summary>
     public void OnLevelRaised(int level) => _core.OnLevelRaised(level);
 
-    /// <summary>Tells the others that this node leaves: from now on it owns nothing.</summary>
+    /// <summary>Announces that this node is leaving, so that it no longer owns any bucket.</summary>
     public void AnnounceLeaving() => Give((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true, IsLeaving = true }, outbox));
 
-    /// <summary>Tells the others that this node has another weight.</summary>
+    /// <summary>Announces a new weight for this node.</summary>
     public void AnnounceWeight(int weight) => Give((now, outbox) => _core.Announce(now, _core.Self.Meta with { Weight = weight }, outbox));
 
-    /// <summary>True when another node knows what this one announced last.</summary>
+    /// <summary>True if another node has received this node's latest announcement.</summary>
     public bool IsHeard => _core.IsHeard;
 
-    /// <summary>Tells the others that this node has left.</summary>
+    /// <summary>Announces that this node has left the cluster.</summary>
     public void Leave() => Give((now, outbox) => _core.Leave(now, outbox));
 
-    /// <summary>Tells the others that it takes no new tasks.</summary>
+    /// <summary>Announces that this node takes no new tasks.</summary>
     public void AnnounceDraining() => Give((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true }, outbox));
 
-    /// <summary>Tells the others that it stops, and stays a member.</summary>
+    /// <summary>Announces that this node is shutting down, but remains a member.</summary>
     public void Stop() => Give((now, outbox) => _core.Stop(now, outbox));
 
-    /// <summary>The connection to another node broke.</summary>
+    /// <summary>Handles the loss of the connection to another node.</summary>
     public void OnConnectionLost(NodeId id) => Give((now, outbox) => _core.OnConnectionLost(now, id, outbox));
 
-    /// <summary>A packet came.</summary>
+    /// <summary>Handles a UDP packet.</summary>
     public void OnDatagram(ReadOnlyMemory<byte> packet) => Give((now, outbox) => _core.OnDatagram(now, packet, outbox));
 
-    /// <summary>Another node calls.</summary>
+    /// <summary>Handles a push-pull request, in which another node exchanges its member list with this one.</summary>
     public void OnPushPull(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer)
     {
         var call = ++_lastCall;
@@ -109,7 +112,7 @@ internal sealed class MembershipHost
         Give((now, outbox) => _core.OnPushPullRequest(now, body, call, outbox));
     }
 
-    /// <summary>Another node pings over gRPC.</summary>
+    /// <summary>Handles a ping over gRPC.</summary>
     public void OnStreamPing(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer)
     {
         var call = ++_lastCall;
@@ -153,7 +156,7 @@ internal sealed class MembershipHost
             case RefusePushPull refusal:
                 TakeCall(refusal.RequestId)(null);
                 break;
-            // Before it has joined it takes no part, as in the real node.
+            // As on a real node, the state core learns of members only after the node has joined.
             case MembersChanged changed when IsReady:
                 OnMembers?.Invoke(changed.Snapshot);
                 break;
@@ -191,7 +194,7 @@ internal sealed class MembershipHost
         }
     }
 
-    // The name server is on every side of a cut.
+    // Simulates resolving the seeds. The name server is reachable from every side of a partition.
     private void AnswerList()
     {
         var list = Discovery is not null && IsReady
@@ -227,7 +230,7 @@ internal sealed class MembershipHost
         return answer;
     }
 
-    /// <summary>The members that a node with this disk remembers.</summary>
+    /// <summary>Returns the members that are saved on a node's disk.</summary>
     public static IEnumerable<NodeId> KnownOn(IDisk disk) =>
         AtomicFile.TryRead(disk, KnownFile) is { } saved && KnownMembers.TryDecode(saved, out var known) ? known.Select(static one => one.Id) : [];
 

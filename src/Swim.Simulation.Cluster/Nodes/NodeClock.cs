@@ -5,14 +5,15 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// The clocks of one life of a node, made from those of its machine: the physical clock that the real node has, over a wall clock that may be set, and
-/// a monotonic clock that starts anywhere, as real ones do, so that nothing can compare the ticks of two nodes or two lives unnoticed.
+/// The clocks of one simulated process, derived from those of its machine. Timestamps come from the same <c>PhysicalClock</c> that a real
+/// node uses, on top of a wall clock that can be set. The monotonic clock starts at an arbitrary value, like a real one, so that code that
+/// compares ticks across nodes or restarts fails visibly.
 /// </summary>
 internal sealed class NodeClock(Timeline timeline, MachineClock machine, long originTicks)
 {
     private readonly PhysicalClock _physical = new(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks));
 
-    /// <summary>What the clocks show.</summary>
+    /// <summary>The current time on both clocks.</summary>
     public Now Now
     {
         get
@@ -22,15 +23,15 @@ internal sealed class NodeClock(Timeline timeline, MachineClock machine, long or
         }
     }
 
-    /// <summary>Follows a step of the wall clock forward.</summary>
+    /// <summary>Follows a forward step of the wall clock.</summary>
     public void FollowStep() => _physical.Follow(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks));
 
-    /// <summary>Follows up to so much of a step back.</summary>
+    /// <summary>Follows a backward step of the wall clock, by at most the given amount.</summary>
     public void TakeBack(long mostMs) => _physical.TakeBack(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), mostMs);
 
     /// <inheritdoc cref="PhysicalClock.JoinSlew"/>
     public void JoinSlew(long aheadMs) => _physical.JoinSlew(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), aheadMs);
 
-    /// <summary>The virtual time at which the monotonic clock shows <paramref name="ticks"/>.</summary>
+    /// <summary>Returns the virtual time at which the monotonic clock shows <paramref name="ticks"/>.</summary>
     public long ToVirtual(long ticks) => ticks - originTicks;
 }

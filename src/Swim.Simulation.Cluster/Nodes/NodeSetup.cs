@@ -5,34 +5,38 @@ using Swim.Core.Workflows;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>What does not change about a simulated node, drawn from (run seed, index).</summary>
-/// <param name="Index">Its place in the run.</param>
-/// <param name="Id">Its identity.</param>
-/// <param name="Meta">What it says of itself.</param>
-/// <param name="Seeds">Whom it asks to join.</param>
-/// <param name="ClusterId">The cluster it belongs to.</param>
-/// <param name="WallSkew">How far its wall clock is off.</param>
-/// <param name="SyncMin">Shortest sync of its disk.</param>
-/// <param name="SyncMax">Longest sync of its disk.</param>
+/// <summary>
+/// The configuration of a simulated node. It is derived from the run's seed and the node's index, and is kept across restarts.
+/// </summary>
+/// <param name="Index">The node's index in the cluster.</param>
+/// <param name="Id">The node's ID.</param>
+/// <param name="Meta">The metadata that the node announces to other members.</param>
+/// <param name="Seeds">The addresses that the node contacts to join the cluster.</param>
+/// <param name="ClusterId">The ID of the cluster that the node belongs to.</param>
+/// <param name="WallSkew">The fixed error of the node's wall clock.</param>
+/// <param name="SyncMin">The minimum duration of a disk sync.</param>
+/// <param name="SyncMax">The maximum duration of a disk sync.</param>
 internal sealed record NodeSetup(
     int Index, NodeId Id, MemberMeta Meta, IReadOnlyList<string> Seeds, ulong ClusterId, TimeSpan WallSkew, TimeSpan SyncMin, TimeSpan SyncMax)
 {
-    /// <summary>The id of the one cluster there is in a run.</summary>
+    /// <summary>The cluster ID that all nodes of a run use.</summary>
     public static readonly ulong Cluster = StableHash.Of("simulated");
 
-    /// <summary>How many nodes, the first ones, are the seeds of all others.</summary>
+    /// <summary>The number of nodes, starting at index 0, that serve as seeds for the others.</summary>
     public const int SeedNodes = 3;
 
-    /// <summary>The only seed of pods.</summary>
+    /// <summary>The DNS name that simulated Kubernetes pods use as their only seed.</summary>
     public const string SeedName = "pods:7400";
 
     private const int GrpcPort = 7400;
     private static readonly TimeSpan SkewMax = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>As <see cref="MembershipSetup.InitialMembers"/>.</summary>
+    /// <summary>The value for <see cref="MembershipSetup.InitialMembers"/>.</summary>
     public int InitialMembers { get; init; }
 
-    /// <summary>The setup of node <paramref name="index"/> of a run of <paramref name="nodes"/>.</summary>
+    /// <summary>
+    /// Generates the random configuration of node <paramref name="index"/> in a cluster of <paramref name="nodes"/> nodes.
+    /// </summary>
     public static NodeSetup Draw(ulong runSeed, int index, int nodes)
     {
         var prng = new Prng(StableHash.Of(runSeed, (ulong)index, seed: 1));
@@ -47,10 +51,10 @@ internal sealed record NodeSetup(
             index, id, meta, nodes == 1 ? [] : seeds, Cluster, prng.Between(-SkewMax, SkewMax), TimeSpan.FromMilliseconds(0.1), syncMax);
     }
 
-    /// <summary>The address by which others name a node as their seed.</summary>
+    /// <summary>Returns the address that other nodes use for this node as a seed.</summary>
     public static string AddressOf(int index) => $"{HostOf(index)}:{GrpcPort}";
 
-    /// <summary>The node that has this address; -1 when nobody has.</summary>
+    /// <summary>Returns the index that an address encodes, or -1 if it isn't the address of a simulated node.</summary>
     public static int IndexOf(string address)
     {
         var parts = address.Split(':')[0].Split('.');

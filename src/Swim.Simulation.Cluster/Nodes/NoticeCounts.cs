@@ -2,22 +2,27 @@ using Swim.Core.Contract;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>How often each kind of notice was given, over all nodes.</summary>
+/// <summary>
+/// Counts the notices (diagnostic events) that the nodes of a simulated cluster report, by type. Scenarios use the counts to check that
+/// something has happened.
+/// </summary>
 public sealed class NoticeCounts
 {
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);
     private readonly List<long> _slotWaitsMs = [];
 
-    /// <summary>Name of the kind and how often, in the order of the names.</summary>
+    /// <summary>Each type's name and count, sorted by name.</summary>
     public IEnumerable<KeyValuePair<string, long>> All => _counts;
 
-    /// <summary>Called with each one; for people who look for a fault.</summary>
+    /// <summary>A callback that receives each notice and its node's index, for debugging and logging.</summary>
     internal Action<int, Notice>? Watch { get; set; }
 
-    /// <summary>How often a notice of that kind was given.</summary>
+    /// <summary>Returns the number of notices of the given type.</summary>
     public long Of<T>() where T : Notice => _counts.GetValueOrDefault(typeof(T).Name);
 
-    /// <summary>For how many milliseconds tasks waited for a slot: so many of a thousand waited no longer.</summary>
+    /// <summary>
+    /// Returns a percentile of the time that tasks waited for a slot, in milliseconds. The percentile is given in thousandths.
+    /// </summary>
     public long SlotWaitMs(int perMille) =>
         _slotWaitsMs.Count == 0 ? 0 : _slotWaitsMs.Order().ElementAt((_slotWaitsMs.Count - 1) * perMille / 1_000);
 

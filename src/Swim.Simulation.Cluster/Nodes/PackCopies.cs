@@ -7,27 +7,32 @@ using Swim.Core.Sealing;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// What a machine has written into its history files, kept where no fault reaches it. With that, checkers see a bucket as if nothing were
-/// sealed: its cells in memory, and those of the packs that its index names.
+/// Keeps a copy of everything that a simulated machine has archived to its history files, outside the reach of injected faults. Checkers
+/// use it to see a bucket as if nothing had been archived: its cells in memory, plus those of the archive entries that its index lists.
 /// </summary>
 internal sealed class PackCopies
 {
+    // Caches the result of WithArchivedCells for each bucket number, with the bucket and the version that it was built from.
     private readonly Dictionary<int, (Bucket Of, (long, long, long, ulong) Stand, Bucket Whole)> _wholes = [];
     private readonly SharedDefinitions _definitions = new();
 
-    /// <summary>The cells of each pack, by the file's number and then by ordinal. A backup keeps it with the disk.</summary>
+    /// <summary>
+    /// The cells of each archive entry, by file number and then by position in the file. A simulated backup saves this together with the
+    /// disk.
+    /// </summary>
     public ImmutableDictionary<int, List<IReadOnlyList<Cell>>> Files { get; set; } = [];
 
     public void Add(WriteFile write) =>
         Files = Files.SetItem(write.File, [.. write.Content.Blocks.SelectMany(static block => block).Select(static pack => pack.ToList())]);
 
-    /// <summary>For files that no node of this run has written.</summary>
+    /// <summary>Adds the history files on a disk that no node of this run has written, such as restored files.</summary>
     public void AddAll(HistoryDisk disk, IReadOnlySet<string> damaged)
     {
         foreach (var file in disk.ReadTables().Where(file => file.Table is not null && !damaged.Contains(file.Name)).ToList())
             Add(file.Number, Enumerable.Range(0, file.Table!.FirstPacks.Length).Select(block => (ReadOnlyMemory<byte>)disk.ReadBlock(file, block)));
     }
 
+    /// <summary>Returns a copy of the bucket that also contains its archived cells.</summary>
     public Bucket WithPacks(Bucket bucket)
     {
         var stand = (bucket.Version, bucket.Context.Version, bucket.Sealed!.Changes, bucket.Forgotten.Floor.Value);

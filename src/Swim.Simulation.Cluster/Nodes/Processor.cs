@@ -2,14 +2,14 @@ using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>The time that work takes a node.</summary>
-/// <param name="Message">Of sending one, and of receiving one and storing what it has.</param>
-/// <param name="Cell">Of writing one, with the planning that leads to it.</param>
+/// <summary>The virtual CPU time that a simulated node's work takes.</summary>
+/// <param name="Message">The time to send one message, or to receive one and store its contents.</param>
+/// <param name="Cell">The time to write one cell, including the planning that leads to it.</param>
 internal sealed record ProcessorCosts(TimeSpan Message, TimeSpan Cell);
 
 /// <summary>
-/// One processor for the state kernel of a node, where work takes time: inputs wait in a queue while it is busy, and a turn takes those
-/// that wait, as the real loop does.
+/// Simulates the CPU that runs a node's state kernel, for runs in which work takes time. Inputs wait in a queue while the processor is
+/// busy. As in the real loop, each turn then handles a batch of the waiting inputs.
 /// </summary>
 internal sealed class Processor(ProcessorCosts costs, Timeline timeline, int node, ProcessLife life, Action endTurn)
 {
@@ -19,20 +19,20 @@ internal sealed class Processor(ProcessorCosts costs, Timeline timeline, int nod
     private long _freeTicks;
     private bool _isTurnDue;
 
-    /// <summary>How many messages it has sent and received.</summary>
+    /// <summary>The number of messages sent and received.</summary>
     public long Messages { get; private set; }
 
-    /// <summary>How many cells it has written.</summary>
+    /// <summary>The number of cells written.</summary>
     public long Cells { get; private set; }
 
-    /// <summary>An input of so many messages joins the queue.</summary>
+    /// <summary>Queues an input that contains the given number of messages.</summary>
     public void Enqueue(int messages, Action take)
     {
         _waiting.Enqueue((messages, take));
         if (!_isTurnDue) BeginWhenFree();
     }
 
-    /// <summary>The next turn waits for this work.</summary>
+    /// <summary>Accounts for work, which delays the next turn.</summary>
     public void Spend(int messages, int cells)
     {
         Messages += messages;

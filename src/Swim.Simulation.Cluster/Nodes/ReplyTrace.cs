@@ -8,8 +8,8 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// Adds a node's replies to clients, and its messages to workers, to the trace hash. The simulator passes both as objects, so they
-/// don't appear in any frame.
+/// Adds a node's replies to clients, and its messages to workers, to the trace hash, which fingerprints a simulated run. The simulator
+/// passes both as objects, so they don't appear in any network frame.
 /// </summary>
 internal sealed class ReplyTrace(Timeline timeline, int node)
 {
@@ -27,7 +27,7 @@ internal sealed class ReplyTrace(Timeline timeline, int node)
                 Add(dismiss.Connection, dismiss.Why);
                 break;
             default:
-                // The other records hold only strings and numbers, so they print all of their content.
+                // The other records contain only strings and numbers, so ToString covers all their content.
                 AddText($"{output}");
                 break;
         }

@@ -11,7 +11,10 @@ using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>A simulated machine: a disk that lasts, and a process that comes and goes.</summary>
+/// <summary>
+/// A simulated machine, with a disk and clocks that persist, and a node process that can be started, paused and crashed. Scenarios use it
+/// to inject faults, send commands and inspect the node's state.
+/// </summary>
 public sealed class SimNode : IReceiver
 {
     private readonly SimDisk _disk = new();
@@ -28,109 +31,113 @@ public sealed class SimNode : IReceiver
 
     internal SimNode(NodeSetup setup) => (_setup, _clock) = (setup, new MachineClock(setup.WallSkew));
 
-    /// <summary>Its place in the run.</summary>
+    /// <summary>The node's index in the cluster.</summary>
     public int Index => _setup.Index;
 
-    /// <summary>Its identity.</summary>
+    /// <summary>The node's ID.</summary>
     public NodeId Id => _setup.Id;
 
-    /// <summary>The zone it stands in.</summary>
+    /// <summary>The node's zone.</summary>
     public string Zone => _setup.Meta.Zone;
 
-    /// <summary>Its share of the state relative to the others.</summary>
+    /// <summary>The node's share of the buckets, relative to other nodes.</summary>
     public int Weight => _setup.Meta.Weight;
 
-    /// <summary>How far its wall clock was set ahead, beside the small skew every node has.</summary>
+    /// <summary>How far the wall clock has been set ahead, in addition to the small skew that every node has.</summary>
     public TimeSpan ClockAhead
     {
         get => _clock.Ahead;
         set => _clock.Ahead = value;
     }
 
-    /// <summary>How far its wall clock has stepped, beside <see cref="ClockAhead"/>.</summary>
+    /// <summary>How far the wall clock has been stepped, in addition to <see cref="ClockAhead"/>.</summary>
     internal TimeSpan ClockStep { get => _clock.Step; set => _clock.Step = value; }
 
-    /// <summary>From now on its clocks run so many millionths too fast.</summary>
+    /// <summary>Makes the machine's clocks run too fast from now on, by the given parts per million.</summary>
     public void Drift(long ppm) => _clock.Drift(_world!.Timeline.Ticks, ppm);
 
-    /// <summary>While it is longer than zero, a sync of the disk takes up to so long.</summary>
+    /// <summary>If positive, syncs of the disk are slow, and take up to this long.</summary>
     public TimeSpan SlowSyncMax
     {
         get => _disk.SlowSyncMax;
         set => _disk.SlowSyncMax = value;
     }
 
-    /// <summary>Its disk has room for so many bytes more and no others; null: for as many as ever.</summary>
+    /// <summary>Limits the disk's free space to <c>room</c> bytes, or removes the limit if it is null.</summary>
     public void Fill(int? room) => _disk.Fill(room);
 
-    /// <summary>True while there is no such machine yet: it does not start.</summary>
+    /// <summary>True while the machine doesn't exist yet, so that <c>Start</c> does nothing.</summary>
     public bool IsAbsent { get; set; }
 
-    /// <summary>True while its process hands over what it holds, to leave.</summary>
+    /// <summary>True while the process is handing over its data in order to leave the cluster.</summary>
     public bool IsLeaving => _process is { IsLeaving: true };
 
-    /// <summary>True once it has left, until it is started again.</summary>
+    /// <summary>True after the node has left the cluster, until it is started again.</summary>
     public bool HasLeft { get; private set; }
 
-    /// <summary>While it is true, nothing starts the machine.</summary>
+    /// <summary>True if the machine has been removed, so that nothing starts it.</summary>
     internal bool HasVanished { get; set; }
 
-    /// <summary>True while its process runs, paused or not.</summary>
+    /// <summary>True while the process exists, even if it is paused.</summary>
     public bool IsUp => _process is not null;
 
-    /// <summary>For tests that look at its files, or damage one.</summary>
+    /// <summary>The disk, for tests that inspect or damage its files.</summary>
     internal SimDisk Disk => _disk;
 
-    /// <summary>The contents of its history files, unaffected by faults.</summary>
+    /// <summary>The contents of the node's history files, unaffected by faults.</summary>
     internal PackCopies Copies => _copies;
 
-    /// <summary>How often <see cref="Decay"/> has damaged its log and checkpoint.</summary>
+    /// <summary>The number of times that <see cref="Decay"/> has damaged the log and checkpoint.</summary>
     internal int DecayCount { get; private set; }
 
     /// <summary>The history files that <see cref="Rot"/> has damaged or deleted.</summary>
     internal IReadOnlySet<string> DamagedHistory => _rotten;
 
-    /// <summary>Its process; null while it is down.</summary>
+    /// <summary>The process, or null while the node is down.</summary>
     internal SimProcess? Process => _process;
 
-    /// <summary>True while its process stands still, and at the moment in which it goes on.</summary>
+    /// <summary>True while the process is suspended, including the instant at which it resumes.</summary>
     public bool IsPaused => _process is not null && _process.Life.ResumesAtTicks >= _world!.Timeline.Ticks && _process.Life.ResumesAtTicks > 0;
 
-    /// <summary>True when its process runs and may serve.</summary>
+    /// <summary>True if the process is running and has joined the cluster.</summary>
     public bool IsReady => _process is { Membership.IsReady: true };
 
-    /// <summary>The members as it sees them; null while it is down.</summary>
+    /// <summary>The member list as this node sees it, or null while the node is down.</summary>
     public MembersSnapshot? Members => _process?.Membership.Members;
 
-    /// <summary>The state it holds; null while it is down.</summary>
+    /// <summary>The node's stored state, or null while the node is down.</summary>
     public ReplicaCore? Replica => _process?.State.Replica;
 
-    /// <summary>The state it holds or, while it is down, held when its process ended; null before the first start.</summary>
+    /// <summary>
+    /// The node's stored state or, while it is down, its state when the process ended. It is null before the first start.
+    /// </summary>
     internal ReplicaCore? LastReplica { get; private set; }
 
-    /// <summary>The slots of it; null while it is down.</summary>
+    /// <summary>The core that manages the node's slots, or null while the node is down.</summary>
     public SchedulerCore? Scheduler => _process?.State.Scheduler;
 
-    /// <summary>Syncs of its disk so far.</summary>
+    /// <summary>The number of disk syncs so far.</summary>
     public long Syncs => _disk.SyncCount;
 
-    /// <summary>Checkpoints of its log completed so far.</summary>
+    /// <summary>The number of checkpoints completed so far.</summary>
     public long Checkpoints => _checkpointsBefore + (_process?.State.Checkpoints ?? 0);
 
-    /// <summary>Buckets that its process could not read from the checkpoint when it started; 0 while it is down.</summary>
+    /// <summary>
+    /// The number of buckets that the process couldn't read from the checkpoint at startup. It is 0 while the node is down.
+    /// </summary>
     public int DamagedBuckets => _process?.State.DamagedBuckets ?? 0;
 
-    /// <summary>Places of the log that its process could not read when it started; 0 while it is down.</summary>
+    /// <summary>The number of damaged regions that the process found in the log at startup. It is 0 while the node is down.</summary>
     public int DamagedPlaces => _process?.State.DamagedPlaces ?? 0;
 
-    /// <summary>False from a loss of power until the next start: the machine itself is off.</summary>
+    /// <summary>False from a power failure until the next start, while the machine itself is off.</summary>
     public bool HasPower { get; private set; } = true;
 
     ProcessLife? IReceiver.Life => _process?.Life;
 
     internal void Connect(SimWorld world) => _world = world;
 
-    /// <summary>Starts the process; nothing happens where it runs.</summary>
+    /// <summary>Starts the process. Does nothing if it is already running, or if the machine doesn't exist.</summary>
     public void Start()
     {
         if (_process is not null || IsAbsent || HasVanished) return;
@@ -142,7 +149,7 @@ public sealed class SimNode : IReceiver
         _process.Start();
     }
 
-    // Null where a full disk has no room for what a start writes: the node's supervisor tries again.
+    // Returns null if the disk is too full to start. The start is then retried after a second, as a supervisor would.
     private SimProcess? Begin()
     {
         try
@@ -157,7 +164,7 @@ public sealed class SimNode : IReceiver
         }
     }
 
-    // As the real node does: it ends, and starts with what it held put aside.
+    // Like a real node that learns of its removal, the process exits, and restarts with its data quarantined.
     private void BeginAnew(ulong epoch)
     {
         _process!.Membership.OnDeclaredLeft = null;
@@ -177,31 +184,33 @@ public sealed class SimNode : IReceiver
         }
         catch (DiskFullException)
         {
-            // It ends all the same, and is told again in its next life.
+            // The process restarts anyway, and will be told of its removal again.
         }
     }
 
-    /// <summary>Gives it another weight, now and in later lives.</summary>
+    /// <summary>Changes the node's weight, for the current process and later ones.</summary>
     public void Weigh(int weight)
     {
         _setup = _setup with { Meta = _setup.Meta with { Weight = weight } };
         _process?.Membership.AnnounceWeight(weight);
     }
 
-    /// <summary>The percentage of all buckets that it asks to plan as the centre, or will from its next life on.</summary>
+    /// <summary>
+    /// The percentage of all buckets that the node asks to plan as the central scheduler. A change takes effect at the next start.
+    /// </summary>
     public int CentreShare
     {
         get => _setup.Meta.CentreShare;
         set => _setup = _setup with { Meta = _setup.Meta with { CentreShare = value } };
     }
 
-    /// <summary>The level of the workflow language that it understands, or will from its next life on.</summary>
+    /// <summary>The language level that the node supports, or will support after its next start.</summary>
     public int Level => _setup.Meta.Level;
 
-    /// <summary>Its next lives run a program that understands that language level.</summary>
+    /// <summary>Makes the node support the given language level from its next start on.</summary>
     public void Upgrade(int level) => _setup = _setup with { Meta = _setup.Meta with { Level = level } };
 
-    /// <summary>Begins to leave the cluster for good; nothing happens where it is down or not ready.</summary>
+    /// <summary>Starts leaving the cluster permanently. Does nothing if the node is down or not ready.</summary>
     public void BeginLeaving()
     {
         if (!IsReady) return;
@@ -212,21 +221,26 @@ public sealed class SimNode : IReceiver
         });
     }
 
-    /// <summary>True if it has no seeds, and so starts a cluster of its own.</summary>
+    /// <summary>True if the node has no seeds, and so starts its own cluster.</summary>
     internal bool IsFounder => _setup.Seeds.Count == 0;
 
-    /// <summary>Its next lives have these nodes as seeds.</summary>
+    /// <summary>Sets the nodes to use as seeds from the next start on.</summary>
     internal void UseSeeds(IEnumerable<int> seeds) => _setup = _setup with { Seeds = [.. seeds.Select(NodeSetup.AddressOf)] };
 
-    /// <summary>It is ephemeral, and finds the others by the name of all pods; before its first start.</summary>
+    /// <summary>
+    /// Makes the node ephemeral, like a Kubernetes pod that finds its peers through a DNS name. Call it before the first start.
+    /// </summary>
     internal void MakePod(int initialMembers) =>
         _setup = _setup with { Meta = _setup.Meta with { IsEphemeral = true }, Seeds = [NodeSetup.SeedName], InitialMembers = initialMembers };
 
-    /// <summary>Stops a pod: it leaves, after <paramref name="timeout"/> whatever it still holds.</summary>
+    /// <summary>
+    /// Terminates a pod. The node leaves the cluster after handing over its data, or after <paramref name="timeout"/> even if it hasn't
+    /// finished.
+    /// </summary>
     internal void Terminate(TimeSpan timeout, Action ended)
     {
         _process?.BeginLeaving(_world!, Index, End, _world!.Timeline.Ticks + timeout.Ticks);
-        // The platform starts no container again in a pod that terminates, and kills what outlasts the grace period.
+        // Kubernetes doesn't restart containers in a terminating pod, and kills those that outlast the grace period.
         HasVanished = true;
         _world!.Timeline.After(timeout + TimeSpan.FromSeconds(1), new SimEvent(EventKind.Fault, Index, null, default, End));
 
@@ -239,7 +253,7 @@ public sealed class SimNode : IReceiver
         }
     }
 
-    /// <summary>There is no such machine any more, or not yet.</summary>
+    /// <summary>Removes the machine, or marks it as not yet created.</summary>
     internal void Vanish()
     {
         Crash(losesPower: false);
@@ -248,8 +262,8 @@ public sealed class SimNode : IReceiver
         HasVanished = true;
     }
 
-    /// <summary>Ends the process without warning; nothing happens where it is down.</summary>
-    /// <param name="losesPower">True: what the disk had not synced may be lost or torn too.</param>
+    /// <summary>Ends the process without warning. Does nothing if the node is down.</summary>
+    /// <param name="losesPower">True to simulate a power failure, in which unsynced data may also be lost or torn.</param>
     public void Crash(bool losesPower)
     {
         if (_process is null) return;
@@ -261,7 +275,10 @@ public sealed class SimNode : IReceiver
         _world.Network.BreakStreams(Index);
     }
 
-    /// <summary>Puts an empty disk in its place, but for the boot counter, which belongs to the id that the machine keeps; the process ends.</summary>
+    /// <summary>
+    /// Ends the process, and replaces the disk with an empty one. The epoch file is kept, because it belongs to the node's ID, which
+    /// doesn't change.
+    /// </summary>
     public void Wipe()
     {
         Crash(losesPower: true);
@@ -271,10 +288,10 @@ public sealed class SimNode : IReceiver
 
     private static bool IsIdentity(string file) => file == MembershipHost.EpochFile;
 
-    /// <summary>A restore has written history files to its disk: checkers are to see into them.</summary>
+    /// <summary>Copies the history files that a restore has written to the disk, so that checkers can see their contents.</summary>
     internal void CopyPacksFromDisk() => _copies.AddAll(new HistoryDisk(_disk, 0), RottenFiles.ToHashSet());
 
-    /// <summary>Keeps what would be on the disk if the power failed now.</summary>
+    /// <summary>Saves a copy of the disk's durable contents, for <c>Restore</c>.</summary>
     public void Backup()
     {
         _backup = _disk.Save();
@@ -283,7 +300,7 @@ public sealed class SimNode : IReceiver
         _world!.Observers.OnBackup(Index);
     }
 
-    /// <summary>Sets the disk back to the last backup, but for the boot counter; the process ends.</summary>
+    /// <summary>Ends the process, and reverts the disk to the last backup, except for the epoch file.</summary>
     public void Restore()
     {
         Crash(losesPower: true);
@@ -293,8 +310,8 @@ public sealed class SimNode : IReceiver
     }
 
     /// <summary>
-    /// Flips one bit in each file of the checkpoint and of the log, as decay of the medium does; the machine is down and lost power. Gives how many files
-    /// that were.
+    /// Simulates disk corruption by flipping one bit in each checkpoint and log file. The machine must be down after a power failure.
+    /// Returns the number of damaged files.
     /// </summary>
     public int Decay(Prng prng)
     {
@@ -311,7 +328,7 @@ public sealed class SimNode : IReceiver
         return parts.Count;
     }
 
-    /// <summary>Damages some of its history files, whether its process runs or not: a bit flips, or the file is gone.</summary>
+    /// <summary>Damages a random subset of the history files, by flipping a bit or deleting the file. The process may be running.</summary>
     public void Rot(Prng prng)
     {
         var durable = _disk.Save().Files.Where(static file => HistoryFile.NumberOf(file.Key) is not null).Select(static file => file.Key);
@@ -327,7 +344,7 @@ public sealed class SimNode : IReceiver
         _world!.Observers.OnHistoryDamaged(Index);
     }
 
-    /// <summary>The history files that were damaged and are still there.</summary>
+    /// <summary>The damaged history files that are still on the disk.</summary>
     public IEnumerable<string> RottenFiles =>
         _rotten.Count == 0 ? [] : _disk.List().Where(name => _rotten.Contains(name) && !IsWhole(name));
 
@@ -340,19 +357,21 @@ public sealed class SimNode : IReceiver
     private static bool IsState(string name) =>
         (name.StartsWith("state-", StringComparison.Ordinal) || name.StartsWith("cells-", StringComparison.Ordinal)) && !name.EndsWith(".tmp", StringComparison.Ordinal);
 
-    /// <summary>Stops the process for a while, as SIGSTOP does.</summary>
+    /// <summary>Suspends the process for the given time, like SIGSTOP.</summary>
     public void Pause(TimeSpan duration)
     {
         if (_process is not null) _process.Life.ResumesAtTicks = _world!.Timeline.Ticks + duration.Ticks;
     }
 
-    /// <summary>Has the state loop of its process take each frame so much later.</summary>
+    /// <summary>Delays each incoming frame by the given time, to simulate a slow state loop.</summary>
     public void SlowLoop(TimeSpan delay) => _process?.State.FrameDelay = delay;
 
-    /// <summary>True when a client could reach it now.</summary>
+    /// <summary>True if the node is ready and not paused, so that it can serve a client now.</summary>
     public bool Serves => IsReady && _process!.Life.ResumesAtTicks <= _world!.Timeline.Ticks;
 
-    /// <summary>A client asks this node, which must be up. The reply never comes where the process ends first.</summary>
+    /// <summary>
+    /// Sends a client's command to this node, which must be up. If the process ends first, <c>onReply</c> is never called.
+    /// </summary>
     public void Ask(Command command, Action<Reply> onReply)
     {
         var askedAt = new TimeSpan(_world!.Timeline.Ticks);

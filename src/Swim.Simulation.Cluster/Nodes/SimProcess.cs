@@ -5,14 +5,17 @@ using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>One life of a node: its two hosts, joined as in the real node.</summary>
+/// <summary>
+/// One process of a simulated node, from its start until it crashes or leaves. It creates the hosts of the membership core and the state
+/// kernel, and connects them as a real node does.
+/// </summary>
 internal sealed class SimProcess
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
     private readonly SimDisk _disk;
     private readonly NodeClock _clock;
 
-    /// <summary>Prepares the life of this <paramref name="number"/> from what is on the disk.</summary>
+    /// <summary>Creates the process from the contents of the disk. <paramref name="number"/> counts the node's starts.</summary>
     public SimProcess(NodeSetup setup, MachineClock machine, ulong number, SimWorld world, SimStorage storage)
     {
         _disk = storage.Disk;
@@ -30,29 +33,32 @@ internal sealed class SimProcess
             State.Discovery = Membership.Discovery = new DiscoveryHost(setup, world, this);
     }
 
-    /// <summary>Ends with the process.</summary>
+    /// <summary>The lifetime of the process, to which its scheduled events are tied.</summary>
     public ProcessLife Life { get; } = new();
 
-    /// <summary>What its clocks show.</summary>
+    /// <summary>The current time on the process's clocks.</summary>
     public Now Now => _clock.Now;
 
-    /// <summary>Who is there.</summary>
+    /// <summary>The host of the membership core.</summary>
     public MembershipHost Membership { get; }
 
-    /// <summary>State and tasks.</summary>
+    /// <summary>The host of the state kernel, which stores workflows and runs tasks.</summary>
     public StateHost State { get; }
 
-    /// <summary>Begins.</summary>
+    /// <summary>Starts both hosts.</summary>
     public void Start()
     {
         State.Start();
         Membership.Start();
     }
 
-    /// <summary>True while it hands over what it holds, to leave.</summary>
+    /// <summary>True while the process is handing over its data in order to leave the cluster.</summary>
     public bool IsLeaving { get; private set; }
 
-    /// <summary>Begins to leave; <paramref name="hasLeft"/> is called once it has said farewell, at <paramref name="latestTicks"/> at the latest.</summary>
+    /// <summary>
+    /// Starts leaving the cluster. <paramref name="hasLeft"/> is called after the node has handed over its data and announced its
+    /// departure, or at <paramref name="latestTicks"/> if the handover takes longer.
+    /// </summary>
     public void BeginLeaving(SimWorld world, int node, Action hasLeft, long latestTicks = long.MaxValue)
     {
         if (IsLeaving) return;
@@ -74,7 +80,7 @@ internal sealed class SimProcess
         }));
     }
 
-    /// <summary>Ends at once, without a word to anybody.</summary>
+    /// <summary>Ends the process immediately, without notifying other nodes.</summary>
     public void End(bool losesPower)
     {
         Life.IsOver = true;

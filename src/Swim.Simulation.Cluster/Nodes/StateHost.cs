@@ -14,8 +14,9 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// The host of one life's state kernel: log, peers, timers, tasks and clients, all in virtual time. What the kernel says to a peer
-/// goes through its bytes, as it would on a wire.
+/// Hosts the production <c>StateKernel</c> in one simulated process. It passes in peer messages, client commands, timers and task results,
+/// and performs the kernel's outputs on the simulated disk and network, all in virtual time. Peer messages are encoded and decoded, as they
+/// would be on a real network.
 /// </summary>
 internal sealed class StateHost
 {
@@ -44,7 +45,7 @@ internal sealed class StateHost
     private long _framesDueTicks;
     private MembersSnapshot _members = MembersSnapshot.Empty;
 
-    /// <summary>Prepares a life: recovers from the log on the node's disk.</summary>
+    /// <summary>Creates the kernel, and recovers its state from the log on the node's disk.</summary>
     public StateHost(NodeSetup setup, ulong number, ProcessLife life, NodeClock clock, SimWorld world, SimStorage storage)
     {
         var (disk, copies, acceptsDamage) = storage;
@@ -62,7 +63,8 @@ internal sealed class StateHost
         {
             OnDone = OnHistoryDone,
         };
-        // A medium of its own: it does not outlive the process, and checkers still read it when the power has failed.
+        // The index's swap file gets a separate disk. It needn't outlive the process, and checkers must be able to read it after a power
+        // failure.
         Replica.SwapIndexTo(new IndexSwap(new SimDisk()));
         Replica.ReadHistoryFrom(disk);
         _log = new DiskLog(setup, life, world, new Prng(_prng.NextUInt64()), disk, _kernel, OnDurable, acceptsDamage)
@@ -76,60 +78,62 @@ internal sealed class StateHost
         _log.ReadAside(Replica);
     }
 
-    /// <summary>Told of the removed members whenever the state core learns of one.</summary>
+    /// <summary>Called with the removed members whenever the state core learns of a removal.</summary>
     public Action<IReadOnlyList<Removal>>? OnRemovals { get; set; }
 
-    /// <summary>Told of the language level that the cluster uses whenever it rises.</summary>
+    /// <summary>Called with the cluster's language level whenever it rises.</summary>
     public Action<int>? OnLevelRaised { get; set; }
 
     /// <summary>Can delay or veto acknowledgments. It is null without database discovery.</summary>
     public DiscoveryHost? Discovery { get; set; }
 
-    /// <summary>The state that this node holds, for checkers to look at.</summary>
+    /// <summary>The node's stored state, for checkers to inspect.</summary>
     public ReplicaCore Replica { get; }
 
-    /// <summary>Checkpoints of the log completed in this life.</summary>
+    /// <summary>The number of checkpoints that this process has completed.</summary>
     public int Checkpoints => _log.Checkpoints;
 
-    /// <summary>Buckets that this life could not read from the disk.</summary>
+    /// <summary>The number of buckets that this process couldn't read from the disk.</summary>
     public int DamagedBuckets => _log.DamagedBuckets;
 
-    /// <summary>Places of the log that this life could not read.</summary>
+    /// <summary>The number of damaged regions that this process found in the log.</summary>
     public int DamagedPlaces => _log.DamagedPlaces;
 
-    /// <summary>The slots of this node, for checkers to look at.</summary>
+    /// <summary>The core that manages the node's slots, for checkers to inspect.</summary>
     public SchedulerCore Scheduler { get; }
 
-    /// <summary>Null where work takes no time.</summary>
+    /// <summary>The simulated CPU, or null if work takes no time.</summary>
     public Processor? Processor { get; }
 
-    /// <summary>Until the first attempt of a built-in tool ends; null if none runs.</summary>
+    /// <summary>The time until the first attempt of a built-in tool finishes, or null if none is running.</summary>
     public TimeSpan? UntilTaskEnd => _tasks.UntilEnd;
 
-    /// <summary>How many frames were no messages.</summary>
+    /// <summary>The number of frames that couldn't be decoded.</summary>
     public long Malformed { get; private set; }
 
-    /// <summary>Begins.</summary>
+    /// <summary>Starts the kernel.</summary>
     public void Start() => Give(() => _kernel.Start(_clock.Now));
 
-    /// <summary>The membership core sees other members; the kernel, on its own loop, hears of it a little later.</summary>
+    /// <summary>
+    /// Passes a new member list to the kernel. It arrives slightly later, because a real node runs the two cores on separate threads.
+    /// </summary>
     public void OnMembers(MembersSnapshot members)
     {
         _members = members;
         HandOver(() => Give(() => _kernel.OnMembers(_clock.Now, members)));
     }
 
-    // From one loop of the node to the other, in order.
+    // Simulates passing an event between the node's two threads, with a short delay and in order.
     private void HandOver(Action happen)
     {
         _membersDueTicks = Math.Max(_membersDueTicks, _world.Timeline.Ticks + _prng.Between(TimeSpan.Zero, HandOverMax).Ticks);
         _world.Timeline.At(_membersDueTicks, new SimEvent(EventKind.Members, _setup.Index, _life, default, happen));
     }
 
-    /// <summary>How long each frame waits for the loop.</summary>
+    /// <summary>How long each incoming frame waits before the kernel handles it.</summary>
     public TimeSpan FrameDelay { get; set; }
 
-    /// <summary>A frame came.</summary>
+    /// <summary>Handles a frame from a peer.</summary>
     public void OnFrame(NodeId from, ReadOnlyMemory<byte> frame)
     {
         _framesDueTicks = Math.Max(_framesDueTicks, _world.Timeline.Ticks + FrameDelay.Ticks);
@@ -144,7 +148,7 @@ internal sealed class StateHost
         else Give(() => Malformed++);
     }
 
-    /// <summary>A client asks. <paramref name="onReply"/> is called at most once: never where the process ends first.</summary>
+    /// <summary>Handles a client's command. <paramref name="onReply"/> is called once, or never if the process ends first.</summary>
     public void Ask(Command command, Action<Reply> onReply)
     {
         var guarded = Discovery is { } discovery ? reply => discovery.Guard(command, reply, onReply) : onReply;
@@ -175,7 +179,7 @@ internal sealed class StateHost
         Give(() => _kernel.OnCommand(_clock.Now, id, command), messages: 1);
     }
 
-    /// <summary>A worker connects. Gives what takes its messages.</summary>
+    /// <summary>Connects a worker. Returns the callback through which the worker sends its messages.</summary>
     public Action<WorkerInput> Connect(Action<WorkerOutput> onOutput)
     {
         var connection = _workers.Count;
@@ -183,13 +187,13 @@ internal sealed class StateHost
         return input => Give(() => _kernel.OnWorker(_clock.Now, connection, input), messages: 1);
     }
 
-    /// <summary>Takes no new task.</summary>
+    /// <summary>Drains the node, so that it takes no new tasks.</summary>
     public void Stop() => Give(() => _kernel.Drain(_clock.Now, true));
 
-    /// <summary>True when the node leaves and has nothing left.</summary>
+    /// <summary>True if the node is leaving, and has handed over all its data and finished its tasks.</summary>
     public bool HasLeftNothing => _kernel.HasLeftNothing;
 
-    /// <summary>The process ends.</summary>
+    /// <summary>Simulates the effect of a crash on the disk.</summary>
     public void End(SimDisk disk, bool losesPower)
     {
         if (losesPower) _history.CutPower();
@@ -235,6 +239,7 @@ internal sealed class StateHost
 
     private void AfterInput()
     {
+        // Zero ends the turn now, a positive time ends it later, and null means that its end is already scheduled.
         var left = _turns is null ? TimeSpan.Zero : _turns.OnInput();
         if (left == TimeSpan.Zero)
         {
@@ -329,7 +334,7 @@ internal sealed class StateHost
 
     private void Send(SendToPeer send)
     {
-        // Nobody can send to a node whose address it has not heard of.
+        // A node can't send to a peer whose address it doesn't know yet.
         if (!_members.Members.ContainsKey(send.To))
         {
             _world.Network.Counters.Lost++;
@@ -345,5 +350,8 @@ internal sealed class StateHost
     }
 }
 
-/// <summary>What a life finds of the lives before it. Only where the medium has decayed may something durable be missing.</summary>
+/// <summary>
+/// The storage that a new process inherits from its machine. <c>AcceptsDamage</c> is true only if the disk was corrupted on purpose, and
+/// otherwise no durable data may be missing.
+/// </summary>
 internal sealed record SimStorage(SimDisk Disk, PackCopies Copies, bool AcceptsDamage);

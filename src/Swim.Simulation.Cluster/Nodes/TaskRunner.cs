@@ -7,7 +7,10 @@ using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Nodes;
 
-/// <summary>Runs the builtin tools of one life in virtual time: the answer comes when the tool's wait and a little work are over.</summary>
+/// <summary>
+/// Runs the built-in tools for one simulated process. A tool's result is computed immediately, and is reported in virtual time after the
+/// tool's own delay plus a short random working time.
+/// </summary>
 internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock clock, SimWorld world, Prng prng, Action<AttemptId, AttemptOutcome> onEnd)
 {
     private static readonly TimeSpan WorkMin = TimeSpan.FromMilliseconds(0.05);
@@ -20,10 +23,10 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
         public long EndTicks { get; set; }
     }
 
-    /// <summary>Until the first attempt ends or times out; null if none runs.</summary>
+    /// <summary>The time until the first attempt finishes or times out, or null if none is running.</summary>
     public TimeSpan? UntilEnd => _running.Values.Min(running => (TimeSpan?)new TimeSpan(running.EndTicks - world.Timeline.Ticks));
 
-    /// <summary>Begins an attempt.</summary>
+    /// <summary>Starts an attempt.</summary>
     public void Start(StartTask task)
     {
         Invariant.Holds(!_running.ContainsKey(task.Attempt), "an attempt is started once in a life");
@@ -40,11 +43,11 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
         End(running, wait, result);
     }
 
-    /// <summary>Ends an attempt early, if it still runs.</summary>
+    /// <summary>Stops an attempt, if it is still running.</summary>
     public void Stop(StopTask stop)
     {
         if (!_running.TryGetValue(stop.Attempt, out var running)) return;
-        // Another object: the end that is already set no longer finds its own.
+        // Replacing the object with a copy cancels the completion that is already scheduled, which compares references.
         running = running with { };
         _running[stop.Attempt] = running;
         End(running, TimeSpan.Zero, null);

@@ -3,8 +3,8 @@ using Swim.Core.Primitives;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>
-/// Draws how long the turns of one life are. A real loop joins the inputs that came while it was busy; here a turn stays open for a while,
-/// and takes those that come.
+/// Chooses random lengths for the turns (batches of inputs) of one simulated process. A real loop batches the inputs that arrived while it
+/// was busy. To get the same effect, a simulated turn stays open for a random time or number of inputs.
 /// </summary>
 internal sealed class TurnLengths(Prng prng)
 {
@@ -13,16 +13,17 @@ internal sealed class TurnLengths(Prng prng)
 
     private int _inputsLeft;
 
-    /// <summary>Counts the turns that have ended.</summary>
+    /// <summary>The number of turns that have ended.</summary>
     public long Number { get; private set; }
 
     /// <summary>
-    /// An input was taken in. Gives after how long the turn ends: zero for now, null where that is settled already.
+    /// Records an input, and returns the time after which the turn should end. Zero means now, and null means that the end is already
+    /// scheduled.
     /// </summary>
     public TimeSpan? OnInput()
     {
         if (_inputsLeft > 0) return --_inputsLeft == 0 ? TimeSpan.Zero : null;
-        // Half of them have one input, as on a node with little to do.
+        // This input starts a turn. Half of all turns have a single input, as on a lightly loaded node.
         _inputsLeft = prng.Chance(500) ? 0 : prng.Next(InputsMax);
         return _inputsLeft == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, TimeMax);
     }

@@ -1,11 +1,14 @@
 namespace Swim.Simulation.Time;
 
-/// <summary>The time between a start of a simulated node and its end. What was meant for an earlier life never happens.</summary>
+/// <summary>
+/// The lifetime of one process of a simulated node. Scheduled events refer to it, so that they are dropped after a crash and postponed
+/// during a pause.
+/// </summary>
 internal sealed class ProcessLife
 {
     /// <summary>True once the process has ended.</summary>
     public bool IsOver { get; set; }
 
-    /// <summary>Nothing happens to the process before this virtual time: it is stopped, as by SIGSTOP.</summary>
+    /// <summary>The virtual time until which the process is suspended, as if by SIGSTOP.</summary>
     public long ResumesAtTicks { get; set; }
 }

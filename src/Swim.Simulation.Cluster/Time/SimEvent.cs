@@ -1,15 +1,15 @@
 namespace Swim.Simulation.Time;
 
-/// <summary>What kind of thing happens; part of the trace.</summary>
+/// <summary>The kind of an event in a simulated run. It is included in the trace hash.</summary>
 public enum EventKind : byte
 {
     /// <summary>A UDP packet arrives.</summary>
     Datagram = 1,
 
-    /// <summary>A frame of a stream between two nodes arrives.</summary>
+    /// <summary>A frame arrives on a stream between two nodes.</summary>
     Frame,
 
-    /// <summary>A push-pull request arrives, or its answer, or its failure.</summary>
+    /// <summary>A push-pull request (an exchange of member lists), its response or its failure arrives.</summary>
     PushPull,
 
     /// <summary>A timer of the membership core is due.</summary>
@@ -18,28 +18,28 @@ public enum EventKind : byte
     /// <summary>A timer of the state kernel is due.</summary>
     StateTimer,
 
-    /// <summary>The state kernel hears of other members.</summary>
+    /// <summary>An update passes between the membership core and the state kernel, such as a new member list.</summary>
     Members,
 
-    /// <summary>Records are handed to the log.</summary>
+    /// <summary>A record is passed to the log.</summary>
     Append,
 
-    /// <summary>A sync of the log returns.</summary>
+    /// <summary>A sync of the log completes.</summary>
     Synced,
 
-    /// <summary>An attempt ends.</summary>
+    /// <summary>An attempt finishes.</summary>
     TaskEnd,
 
-    /// <summary>A client asks, or hears an answer.</summary>
+    /// <summary>A client sends a command or receives a reply.</summary>
     Client,
 
-    /// <summary>A fault begins or ends.</summary>
+    /// <summary>An injected fault starts or ends.</summary>
     Fault,
 
     /// <summary>A node starts.</summary>
     Start,
 
-    /// <summary>A ping over gRPC arrives, or its answer, or its failure.</summary>
+    /// <summary>A ping over gRPC, its response or its failure arrives.</summary>
     StreamPing,
 
     /// <summary>A worker acts, or a message passes between it and its node.</summary>
@@ -48,16 +48,17 @@ public enum EventKind : byte
     /// <summary>A turn of the state kernel ends.</summary>
     TurnEnd,
 
-    /// <summary>A job on history files runs, or its result comes.</summary>
+    /// <summary>An operation on history files runs, or its result arrives.</summary>
     History,
 }
 
-/// <summary>
-/// One thing that happens at one moment of virtual time.
-/// </summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Node">The index of the node it happens to; -1 when it happens to none.</param>
-/// <param name="Life">It happens only while this life lasts, and waits while it is paused; null: it happens in any case.</param>
-/// <param name="Bytes">What the trace keeps of it besides time, node and kind.</param>
-/// <param name="Happen">Does it.</param>
+/// <summary>An action that is scheduled on the <c>Timeline</c>, to run at one instant of virtual time.</summary>
+/// <param name="Kind">The kind of event.</param>
+/// <param name="Node">The index of the affected node, or -1 if there is none.</param>
+/// <param name="Life">
+/// The process that the event belongs to. The event is dropped if that process has ended, and waits while it is paused. If null, the event
+/// always runs.
+/// </param>
+/// <param name="Bytes">The data to add to the trace hash, in addition to the time, node and kind.</param>
+/// <param name="Happen">The action to run.</param>
 internal readonly record struct SimEvent(EventKind Kind, int Node, ProcessLife? Life, ReadOnlyMemory<byte> Bytes, Action Happen);

@@ -1,33 +1,33 @@
 namespace Swim.Simulation.Time;
 
 /// <summary>
-/// Virtual time: what is to happen, in the order of (due time, order of scheduling), and a trace of what happened. Nothing here
-/// reads a clock, so a run is a pure function of what is scheduled.
+/// The virtual clock and event queue of a discrete-event simulation. Events run in order of their due time, and then in the order in which
+/// they were scheduled. No real clock is read, so a run depends only on what is scheduled.
 /// </summary>
 public sealed class Timeline
 {
     private readonly PriorityQueue<SimEvent, (long Due, long Sequence)> _events = new(new ByDueThenSequence());
     private long _sequence;
 
-    /// <summary>Virtual time in units of 100 ns since the start of the run.</summary>
+    /// <summary>The virtual time since the start of the run, in units of 100 ns.</summary>
     public long Ticks { get; private set; }
 
-    /// <summary>When the next thing is to happen; never, if nothing is.</summary>
+    /// <summary>The due time of the next event, or <c>long.MaxValue</c> if there is none.</summary>
     internal long NextTicks => _events.TryPeek(out _, out var next) ? next.Due : long.MaxValue;
 
-    /// <summary>Everything that happened so far, as a hash.</summary>
+    /// <summary>A hash of all events that have run so far.</summary>
     public TraceHash Trace { get; } = new();
 
-    /// <summary>Called with each event before it happens; for people who look for a fault.</summary>
+    /// <summary>A callback that receives each event before it runs, for debugging.</summary>
     internal Action<long, SimEvent>? Watch { get; set; }
 
-    /// <summary>Lets <paramref name="what"/> happen after <paramref name="delay"/>, which is not negative.</summary>
+    /// <summary>Schedules <paramref name="what"/> after <paramref name="delay"/>, which must not be negative.</summary>
     internal void After(TimeSpan delay, SimEvent what) => At(Ticks + delay.Ticks, what);
 
-    /// <summary>Lets <paramref name="what"/> happen at <paramref name="dueTicks"/>, or now where that is past.</summary>
+    /// <summary>Schedules <paramref name="what"/> at <paramref name="dueTicks"/>, or now if that time has passed.</summary>
     internal void At(long dueTicks, SimEvent what) => _events.Enqueue(what, (Math.Max(dueTicks, Ticks), _sequence++));
 
-    /// <summary>Lets everything happen that is due up to <paramref name="ticks"/>; then it is that time.</summary>
+    /// <summary>Runs all events that are due up to <paramref name="ticks"/>, and then advances the clock to that time.</summary>
     public void RunUntil(long ticks)
     {
         while (_events.TryPeek(out _, out var next) && next.Due <= ticks)
@@ -44,7 +44,7 @@ public sealed class Timeline
         if (what.Life is { IsOver: true }) return;
         if (what.Life is { } life && life.ResumesAtTicks > Ticks)
         {
-            // Those that wait are dequeued in order and so keep their order.
+            // Postponed events are requeued in the order in which they were dequeued, so they keep their order.
             At(life.ResumesAtTicks, what);
             return;
         }
@@ -54,7 +54,7 @@ public sealed class Timeline
         what.Happen();
     }
 
-    // The default comparer of a tuple goes through two virtual comparers for each comparison.
+    // This is faster than the default tuple comparer, which makes two virtual calls for each comparison.
     private sealed class ByDueThenSequence : IComparer<(long Due, long Sequence)>
     {
         public int Compare((long Due, long Sequence) x, (long Due, long Sequence) y) =>

@@ -4,18 +4,21 @@ using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Time;
 
-/// <summary>A hash over every event in order: two runs that hash alike did the same things at the same times.</summary>
+/// <summary>
+/// A running hash over all events of a simulated run. Two runs with the same hash did the same things at the same times, which tests use to
+/// check determinism and that a refactoring preserves behavior.
+/// </summary>
 public sealed class TraceHash
 {
     private ulong _hash;
 
-    /// <summary>How many events went in.</summary>
+    /// <summary>The number of events that have been added.</summary>
     public long Count { get; private set; }
 
     /// <summary>The hash so far.</summary>
     public ulong Value => _hash;
 
-    /// <summary>Takes in one event.</summary>
+    /// <summary>Adds one event to the hash.</summary>
     public void Add(long ticks, int node, EventKind kind, ReadOnlySpan<byte> bytes)
     {
         Span<byte> head = stackalloc byte[20];

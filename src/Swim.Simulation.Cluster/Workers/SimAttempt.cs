@@ -4,24 +4,26 @@ using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Workers;
 
-/// <summary>An attempt as a simulated worker holds it.</summary>
+/// <summary>The state that a simulated worker keeps for an attempt that was assigned to it.</summary>
 internal sealed class SimAttempt(AssignToWorker assignment)
 {
     public AssignToWorker Assignment => assignment;
 
     public AttemptId Id => assignment.Dispatch.Attempt;
 
-    /// <summary>How often it has logged and saved a checkpoint: once a second.</summary>
+    /// <summary>The number of times that the attempt has logged and saved a checkpoint, which it does once a second.</summary>
     public int Steps { get; set; }
 
     public long LeaseUntilUnixMs { get; set; } = assignment.Dispatch.LeaseUntilUnixMs;
 
-    /// <summary>When its worker had first heard nothing from a node for a whole lease, or null if that never happened.</summary>
+    /// <summary>
+    /// The first time at which the worker had received nothing from any node for a whole lease, or null if that never happened.
+    /// </summary>
     public TimeSpan? LeaseExpiredAt { get; set; }
 
-    /// <summary>Null while it runs.</summary>
+    /// <summary>The attempt's result, or null while it is running.</summary>
     public ResultInput? End { get; set; }
 
-    /// <summary>The nodes to which its end was sent.</summary>
+    /// <summary>The nodes to which the result was sent.</summary>
     public List<NodeId> ReportedTo { get; } = [];
 }

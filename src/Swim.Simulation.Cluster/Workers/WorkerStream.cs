@@ -4,7 +4,10 @@ using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Workers;
 
-/// <summary>The stream between a worker and one life of a node: in order and with one delay, until it ends or is cut.</summary>
+/// <summary>
+/// A simulated connection between a worker and one process of a node. Messages arrive in order after a fixed delay, until the process ends
+/// or the connection is cut.
+/// </summary>
 internal sealed class WorkerStream
 {
     private readonly Timeline _timeline;
@@ -22,10 +25,12 @@ internal sealed class WorkerStream
         }));
     }
 
-    /// <summary>True: nothing passes any more, and neither side is told.</summary>
+    /// <summary>True if the connection silently drops all messages, without either side being notified.</summary>
     public bool IsCut { get; set; }
 
-    /// <summary>True when the node's machine says that the process is gone.</summary>
+    /// <summary>
+    /// True if the node's process has ended but its machine is still on, so that the worker would see a connection reset.
+    /// </summary>
     public bool IsReset => _life.IsOver && _node.HasPower;
 
     public void Send(WorkerInput input)

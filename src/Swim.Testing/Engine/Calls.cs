@@ -6,8 +6,9 @@ using Swim.Simulation;
 namespace Swim.Testing.Engine;
 
 /// <summary>
-/// The commands that the API's services have given to simulated nodes. Time runs while one is unanswered. A long poll is different: it
-/// waits outside, and is looked at only when the cluster has nothing else to do, so its moment does not depend on a real thread.
+/// Delivers the commands from the API services to the simulated nodes, and returns their replies. It is used only on the <c>Driver</c>
+/// thread. Virtual time advances while a command is unanswered. A long poll is an exception: it waits here, and is rechecked only when the
+/// cluster has nothing else to do, so that its timing doesn't depend on a real thread.
 /// </summary>
 internal sealed class Calls
 {
@@ -18,10 +19,12 @@ internal sealed class Calls
         "The test cluster rests, and this workflow has not ended or replied: it waits for a time, an event or a worker. Call AdvanceAsync, "
         + "or send the event, before you wait for its result. ExplainAsync says what it waits for.");
 
-    // A signal that doesn't wait at all would not be a request.
+    // A signal counts as a request only if its wait is positive.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
     private readonly Machines _machines;
+
+    // The calls whose node is still starting. They are retried after each step.
     private readonly List<Call> _held = [];
     private readonly HashSet<Call> _asked = [];
     private readonly List<Call> _polls = [];
@@ -35,10 +38,10 @@ internal sealed class Calls
 
     public bool HasUnanswered => _held.Count > 0 || _asked.Count > 0;
 
-    /// <summary>True if there are answers that their callers do not have yet.</summary>
+    /// <summary>True if there are replies that haven't been delivered to their callers yet.</summary>
     public bool HasAnswers => _answers.Count > 0;
 
-    /// <summary>The workflows that the test waits for.</summary>
+    /// <summary>The workflows that the test itself is waiting for.</summary>
     public IEnumerable<WorkflowId> Awaited =>
         _polls.Where(static poll => poll.Turn is null).Select(static poll => ((WorkflowCommand)poll.Command).Id);
 
@@ -54,17 +57,17 @@ internal sealed class Calls
         call.Turn?.OnWaiting?.Invoke();
         call.Turn?.Polls += 1;
 
-        // A request is stored at once, and only its reply is polled for.
+        // A request is stored immediately, and only its reply is polled for.
         if (!call.IsRead) Ask(call);
     }
 
-    /// <summary>Its caller has given up.</summary>
+    /// <summary>Removes a long poll that has been answered, or whose caller has given up.</summary>
     public void Drop(Call call)
     {
         if (_polls.Remove(call)) call.Turn?.Polls -= 1;
     }
 
-    /// <summary>Lets time run for those that are unanswered.</summary>
+    /// <summary>Advances virtual time a little, so that the unanswered calls can make progress.</summary>
     public void Step()
     {
         _machines.Pace.Step();
@@ -78,7 +81,10 @@ internal sealed class Calls
         while (_answers.TryDequeue(out var answer)) answer.Call.Answer.TrySetResult(answer.Reply);
     }
 
-    /// <summary>Asks for one poll whose workflow may have changed since it was last looked at; false if there is none.</summary>
+    /// <summary>
+    /// Rechecks one long poll whose workflow may have changed, either from the application's code or from the test. Returns false if there
+    /// is none.
+    /// </summary>
     public bool TryLookFor(bool isOfTurns)
     {
         var changes = _machines.Pace.Changes;
@@ -88,7 +94,10 @@ internal sealed class Calls
         return true;
     }
 
-    /// <summary>Nothing has happened for a long real time, and nothing will: a message is better than a test that hangs.</summary>
+    /// <summary>
+    /// Fails the test's long polls. The driver calls this after a long real time without activity, because an error is better than a test
+    /// that hangs.
+    /// </summary>
     public void GiveUpPolls()
     {
         foreach (var poll in _polls.FindAll(static poll => poll.Turn is null)) Answer(poll, Rests);
@@ -148,10 +157,12 @@ internal sealed class Calls
     }
 }
 
-/// <summary>One command for one node.</summary>
-/// <param name="node">Its index.</param>
-/// <param name="command">As a service has made it.</param>
-/// <param name="turn">The handler or chore that asks; null for the test, and for the application's endpoints.</param>
+/// <summary>A command for one simulated node, and the task through which its caller receives the reply.</summary>
+/// <param name="node">The node's index.</param>
+/// <param name="command">The command as the API service created it.</param>
+/// <param name="turn">
+/// The handler or background service that makes the call. It is null for the test itself, and for the application's endpoints.
+/// </param>
 internal sealed class Call(int node, Command command, Turn? turn)
 {
     public int Node => node;
@@ -164,7 +175,7 @@ internal sealed class Call(int node, Command command, Turn? turn)
 
     public bool IsRead => TimeJumps.IsRead(command);
 
-    /// <summary>For a poll: how many changes the cluster had when it was last looked at.</summary>
+    /// <summary>For a long poll, the cluster's change count when the poll was last checked.</summary>
     public long? SeenChanges { get; set; }
 
     public TaskCompletionSource<Reply> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -10,12 +10,14 @@ using Swim.Node.Hosting;
 namespace Swim.Testing.Engine;
 
 /// <summary>
-/// The thread of a simulated cluster. It alone touches the simulation, and decides what happens next: calls go before handlers, and
-/// handlers before time. Design: docs/internals/testing.md.
+/// Runs a test cluster on a dedicated thread, which alone accesses the simulation and decides what happens next. It answers API calls
+/// before it starts handlers, and runs handlers before it advances virtual time. When nothing is left to do, the cluster is idle, and
+/// waiting tests continue. See docs/internals/testing.md.
 /// </summary>
 internal sealed class Driver : IDisposable
 {
-    // A test's next call usually follows within this real time. Holding still for it lets a seed repeat the run.
+    // After a call that creates work, the driver waits this long in real time for the test's next call. Calls in quick succession then
+    // don't race with the simulation, so a seed reproduces the run.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(250);
 
     private readonly Mailbox<Action<Driver>> _inbox = new();
@@ -32,7 +34,7 @@ internal sealed class Driver : IDisposable
     private bool _isRestWanted;
     private bool _hasReportedRetry;
 
-    /// <summary>Starts the nodes, and returns when they are a cluster.</summary>
+    /// <summary>Starts the nodes, and returns once they have formed a cluster.</summary>
     public Driver(Setting setting)
     {
         _patience = setting.Test.HandlerPatience;
@@ -57,15 +59,19 @@ internal sealed class Driver : IDisposable
 
     public ReadingRoom Reading { get; }
 
-    /// <summary>The nodes as they were when the driver last gave way to another thread.</summary>
+    /// <summary>A snapshot of the nodes for other threads, taken the last time that the driver let another thread continue.</summary>
     public IReadOnlyList<NodeSight> Sights => _sights;
 
     public CancellationToken Stopping => _stopping.Token;
 
-    /// <summary>Has the driver's thread do something. Of any thread, as are all public methods here.</summary>
+    /// <summary>
+    /// Queues an action for the driver's thread. Like all public methods of this class, it can be called from any thread.
+    /// </summary>
     public void Post(Action<Driver> act) => _inbox.Add(act);
 
-    /// <summary>Runs the chores once, so that the schedules of the application are there when it has started.</summary>
+    /// <summary>
+    /// Registers the background services and runs them once, so that the application's schedules exist when it has started.
+    /// </summary>
     public Task BeginChoresAsync(IServiceProvider services)
     {
         var chores = services.GetServices<Chore>().ToList();
@@ -73,7 +79,7 @@ internal sealed class Driver : IDisposable
         return RestAsync(_ => _chores.Add(chores));
     }
 
-    /// <summary>Acts, and then waits until the cluster rests.</summary>
+    /// <summary>Runs an optional action on the driver's thread, and then waits until the cluster is idle.</summary>
     public async Task RestAsync(Action<Driver>? act)
     {
         if (Turn.Current is { } turn)
@@ -95,7 +101,7 @@ internal sealed class Driver : IDisposable
         var call = new Call(node, command, Turn.Current);
         Post(_ => OnCall(call));
         var first = Task.WhenAny(call.Answer.Task, _ended.Task).WaitAsync(cancel);
-        // A token calls the last callback first. Were that the wait's, this one would be disposed before it has run.
+        // A token runs its callbacks in reverse order. This one is registered after the wait's, or it could be disposed before it has run.
         using var giving = cancel.Register(() => Post(_ => _calls.Drop(call)));
         if (await first.ConfigureAwait(false) == call.Answer.Task)
             return await call.Answer.Task.ConfigureAwait(false);
@@ -120,12 +126,13 @@ internal sealed class Driver : IDisposable
         }
         catch (Exception failure)
         {
-            // Whoever waits must be told, whatever it was.
+            // Every waiting caller must receive the exception, whatever its type.
             _ended.SetException(Stopping.IsCancellationRequested ? new ObjectDisposedException(nameof(SwimTestCluster)) : failure);
             _turns.StopAll();
         }
     }
 
+    /// <summary>Performs the most urgent next step. The order of the branches defines the priorities.</summary>
     private void GoOn()
     {
         if (_calls.HasAnswers) DeliverAnswers();
@@ -136,11 +143,11 @@ internal sealed class Driver : IDisposable
         else if (!TryWork() && !_calls.TryLookFor(isOfTurns: false) && !Pace.TryFinishAwaited(_calls.Awaited, _chores.NextTicks)) Rest();
     }
 
-    // A handler that waits for a workflow goes on before any time is spent on work that may be stuck.
+    // A handler that waits for a workflow is resumed before any time is spent on work that may be stuck.
     private bool TryWork() => _chores.TryQueueDue() || Pace.TryRunOn() || _calls.TryLookFor(isOfTurns: true) || _chores.TryQueuePolls()
         || Pace.TryAdvance(_chores.NextTicks) || Pace.TryFinishWork(_chores.NextTicks);
 
-    // A caller goes on at once, on another thread, and must see the nodes as they are now.
+    // The caller continues immediately on another thread, and must see the current state of the nodes.
     private void DeliverAnswers()
     {
         _sights = Machines.Look();

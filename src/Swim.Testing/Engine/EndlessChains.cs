@@ -7,15 +7,19 @@ using InputKind = Swim.V1.DecisionInput.Types.Kind;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>Fails the test if a workflow keeps continuing as a new run without waiting, because the cluster would never be idle.</summary>
+/// <summary>
+/// Fails the test if a workflow method keeps continuing as a new run without ever waiting, because the test cluster would never become
+/// idle.
+/// </summary>
 internal sealed class EndlessChains : IObserver
 {
     private const int EmptyRunsMax = 250;
 
-    // An empty run has received no signal, called nothing and waited for nothing. For each run that is empty so far, this is the number of
-    // runs since the last one in its chain that was not, including itself.
+    // A run is empty if it has received no signal, called nothing and waited for nothing. For each run that is empty so far, this holds the
+    // number of consecutive empty runs in its chain, including the run itself.
     private readonly Dictionary<string, int> _emptyRuns = [];
 
+    /// <summary>Passes a run's count on to its successor when the node stores the link between them.</summary>
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind != CellKind.Successor || cell.Key.Subkey != SuccessorLink.Next) return;

@@ -3,13 +3,16 @@ using Swim.V1;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>Strikes at the worst moment: when a handler has had its effect, and its result is not stored yet.</summary>
+/// <summary>
+/// Injects crashes and partitions into a test cluster at the worst moment: after a handler has had its effect, but before its result is
+/// stored. The handler then runs again, which tests whether it is idempotent.
+/// </summary>
 internal sealed class Faults(SwimTestOptions options, Machines machines)
 {
     private const int StruckPerMille = 300;
     private static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
 
-    // Long enough for the others to take the node for dead, and to run its task again.
+    // This is long enough for the other nodes to declare the node dead, and to run its task again.
     private static readonly TimeSpan CutTime = TimeSpan.FromSeconds(30);
 
     private readonly Prng _prng = machines.Draw("faults");
@@ -18,11 +21,11 @@ internal sealed class Faults(SwimTestOptions options, Machines machines)
 
     public void KillAfter(string tool) => _aimedAt.Add(tool);
 
-    /// <summary>A handler on that node has succeeded.</summary>
+    /// <summary>Called when a handler has succeeded on a node. It may crash or disconnect that node.</summary>
     public void OnSucceeded(int node, Assignment task)
     {
         if (_aimedAt.Remove(task.Tool)) machines.Restart(node, RestartAfter);
-        // Only once for each task: one that loses three nodes is taken for their killer.
+        // Each task gets at most one random fault, because a task that loses three nodes is blamed for crashing them.
         else if (options.RandomFaults && _prng.Chance(StruckPerMille) && _struck.Add(task.IdempotencyKey)) Strike(node, task);
         else return;
         machines.Pace.OnFault();

@@ -14,16 +14,21 @@ using Swim.Simulation.Time;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>The simulated nodes and their network, and what a test can do to them.</summary>
+/// <summary>
+/// Creates the simulated nodes and network of a test cluster, and implements the operations with which a test crashes, restarts, partitions
+/// and heals them. It is used only on the <c>Driver</c> thread.
+/// </summary>
 internal sealed class Machines
 {
-    // A decision that ends with one of these has met a kill or a partition, and no bug.
+    // If a workflow method's decision fails with one of these codes, the cause is a crash or partition, and not a bug in the method.
     private static readonly string[] CodesOfFaults = [SwimErrorCodes.Lost, Losses.WorkerLost, Losses.Stopped, Losses.Unbegun, Losses.Poisoned];
 
     private readonly SimCluster _cluster;
+
+    // For each node, the virtual time until which it counts as starting.
     private readonly long[] _startsUntil;
 
-    // Within this time the members have noticed a change, and have repaired their replicas.
+    // Within this time, the members have detected a change and repaired their replicas.
     private readonly TimeSpan _settling;
     private Action<SimNode> _onStarted = static _ => { };
     private long _recoversUntil;
@@ -37,7 +42,7 @@ internal sealed class Machines
         _cluster.World.Replicas = setting.Node.Replicas;
         _cluster.World.Tools = (_, tool, arguments) => setting.Stubs.Run(tool, arguments);
         var jumps = new TimeJumps(_cluster, drawn => setting.Node.ForReplica(drawn.Self, drawn.ClusterId));
-        // The clock shows the start of the test when the nodes have booted.
+        // Offset the clocks, so that they show the test's start time once the nodes have booted.
         var ahead = setting.Test.Start - DateTimeOffset.FromUnixTimeMilliseconds(_cluster.TrueMs) - _settling;
         foreach (var node in Nodes) node.ClockAhead = ahead;
         Pace = new Pace(_cluster, jumps, ticks => setting.Time.Elapsed = new TimeSpan(Math.Max(0, ticks - _settling.Ticks)))
@@ -60,10 +65,10 @@ internal sealed class Machines
 
     public EndlessChains Chains { get; } = new();
 
-    /// <summary>True while a crash or partition is in effect that ends without the test doing anything.</summary>
+    /// <summary>True during a crash or partition that will end without any action by the test.</summary>
     public bool IsRecovering => Pace.Ticks < _recoversUntil;
 
-    /// <summary>Starts all nodes. <paramref name="onStarted"/> is told of each start, also of later ones.</summary>
+    /// <summary>Starts all nodes. <paramref name="onStarted"/> is called for each start, including later restarts.</summary>
     public void Boot(Action<SimNode> onStarted)
     {
         _onStarted = onStarted;
@@ -75,7 +80,7 @@ internal sealed class Machines
 
     public IReadOnlyList<NodeSight> Look() => [.. Nodes.Select(SightOf)];
 
-    /// <summary>True while a node that does not serve may be expected to, without the test doing anything.</summary>
+    /// <summary>Returns true while a node that isn't serving is expected to start serving without any action by the test.</summary>
     public bool IsStarting(int node) => Pace.Ticks < _startsUntil[node];
 
     public void Kill(int node)
@@ -94,7 +99,7 @@ internal sealed class Machines
         Later(after, () => Start(node));
     }
 
-    /// <summary>Between these nodes and all others; for ever, or for that long.</summary>
+    /// <summary>Partitions these nodes from all others, either for the given time or until <c>Heal</c> is called.</summary>
     public void Cut(IReadOnlyList<int> side, TimeSpan? time = null)
     {
         var (cuts, others) = (_cluster.Network.Cuts, Enumerable.Range(0, Nodes.Count).Except(side).ToList());
@@ -151,14 +156,15 @@ internal sealed class Machines
         _cluster.Post(EventKind.Fault, -1, after, act);
     }
 
-    // The exception ends the driver, which gives it to whoever waits for the cluster.
+    // Fails the test if a workflow method is blocked. The exception stops the driver, which passes it to every waiting caller.
     private void FailIfBlocked(int node, Notice notice)
     {
         if (notice is not TaskMoved { State: TaskState.RetryWait } moved || CodesOfFaults.Contains(moved.ErrorCode)) return;
         if (Nodes[node].Replica?.Outlook.WhyBlocked(moved.Workflow) is { } why) throw new InvalidOperationException(why);
     }
 
-    // Each jump looks like a pause to the nodes, and what they say of that would only mislead.
+    // Only notices about tasks, workflows and schedules are logged. Each skip in time looks like a pause to the nodes, so their other
+    // notices would be misleading.
     private void LogTo(ILoggerFactory loggers)
     {
         var logs = Nodes.Select(node => NodeLogging.LogOf(loggers, node.Id, isInApplication: true)).ToList();

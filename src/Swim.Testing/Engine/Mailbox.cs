@@ -1,7 +1,8 @@
 namespace Swim.Testing.Engine;
 
 /// <summary>
-/// A queue for one reader, who sleeps while it is empty. The runtime's queues spin first, which costs more than a short handler does.
+/// A blocking queue for a single reader, which sleeps while the queue is empty. The queues in .NET spin before they block, which costs more
+/// CPU time than a short handler does.
 /// </summary>
 internal sealed class Mailbox<T>
     where T : class
@@ -18,7 +19,7 @@ internal sealed class Mailbox<T>
         }
     }
 
-    /// <summary>From now on the reader does not wait.</summary>
+    /// <summary>Wakes the reader, and makes <c>Take</c> return without waiting from now on.</summary>
     public void Close()
     {
         lock (_items)
@@ -28,7 +29,7 @@ internal sealed class Mailbox<T>
         }
     }
 
-    /// <summary>The next item; null if none comes within that time.</summary>
+    /// <summary>Returns the next item, or null if none arrives within the given time.</summary>
     public T? Take(int waitMs)
     {
         lock (_items)

@@ -5,50 +5,70 @@ using Swim.Simulation;
 namespace Swim.Testing.Engine;
 
 /// <summary>
-/// Moves virtual time: event by event while something is under way, and in jumps between deadlines. Each method that begins with Try does
-/// a little, and gives false when it has no more to do.
+/// Advances the virtual time of a test cluster for the <c>Driver</c>. It runs event by event while work is in progress, and skips the idle
+/// time between deadlines. Each method whose name starts with Try takes one small step, and returns false if it has nothing to do.
 /// </summary>
+/// <remarks>
+/// A timer is a deadline that the application can observe: a delay, a timeout or a circuit breaker's pause. By default, the clock advances
+/// by itself to retries, but passes a timer or a schedule's occurrence only if the test advances it or waits for a workflow. All
+/// <c>long</c> times in this class are virtual ticks.
+/// </remarks>
 internal sealed class Pace : IObserver
 {
-    // A write leads to the next within this time, if it leads to any.
+    // If a write causes another write, that happens within this time.
     private static readonly TimeSpan AfterWrite = TimeSpan.FromMilliseconds(300);
 
-    // A planner looks at its deadlines twice within it.
+    // A planner checks its deadlines twice within this time.
     private static readonly TimeSpan AfterDeadline = TimeSpan.FromMilliseconds(200);
 
-    // Work that begins this long before a timer has come to rest by then.
+    // Work that starts this long before a timer has finished by the time that the timer is due.
     private static readonly TimeSpan BeforeTimer = AfterDeadline + AfterWrite;
 
-    // Longer than any lease, and than the wait for the node of an 'at_most_once' task.
+    // A task counts as stuck after this time without a write. It exceeds every lease, and the wait for the node of an 'at_most_once' task.
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(90);
+
+    // The furthest that the clock advances by itself after the test has acted.
     private static readonly TimeSpan WorkMax = TimeSpan.FromMinutes(10);
 
-    // Nodes take a shorter standstill for no pause, and make no allowance for it.
+    // Nodes don't recognize a shorter suspension as a pause, and so wouldn't compensate for it.
     private static readonly TimeSpan JumpMin = TimeSpan.FromSeconds(2.5);
 
-    // A node goes round all buckets within this time. So what has expired is gone when an advance ends.
+    // A node sweeps all buckets within this time. Sweeping normally for this long ensures that expired workflows are gone when an advance
+    // ends.
     private static readonly TimeSpan SweepTime = TimeSpan.FromMinutes(10);
 
     private readonly SimCluster _cluster;
     private readonly TimeJumps _jumps;
     private readonly Action<long> _onMoved;
 
-    // Nodes wake so long before a deadline. Several need 10 s until they trust their limits again.
+    // How long before a deadline the nodes are resumed. In a cluster of several nodes, they need 10 s until they trust their limits again.
     private readonly TimeSpan _lead;
 
+    // The simulation runs event by event until this time.
     private long _runUntil;
+
+    // The time of the last write or other activity.
     private long _activeAt;
+
+    // The clock doesn't advance by itself beyond this time.
     private long _workUntil;
+
+    // Until this time, the recovery from an injected fault may pass timers.
     private long _recoversUntil;
+
+    // The start and end of the current advance.
     private long _origin;
     private long _target;
 
-    // Settling before an advance takes time, so the target may lie beyond what the test has asked for. The fence is the next timer there.
+    // The time that the test asked to advance to. Settling before an advance takes time, so _advanceEnd may be later.
+    // _nextTimerAfterRequest is the first timer after the requested time, which the advance must not pass.
     private long _asked;
     private long _fence;
 
-    // The clock stands at this time after an exact advance, even if answering a call takes the nodes a little further.
+    // After an exact advance, the visible clock stays at this time, even if answering a call runs the nodes a little further.
     private long? _stopsAt;
+
+    // The time that the application's clock shows.
     private long _shown;
     private bool _finishesWork;
 
@@ -59,20 +79,20 @@ internal sealed class Pace : IObserver
         cluster.World.Observers.Add(this);
     }
 
-    /// <summary>False: time does not move by itself for retries and open tasks.</summary>
+    /// <summary>True if the clock advances by itself for retries and unfinished tasks.</summary>
     public required bool AutoAdvance { get; init; }
 
-    /// <summary>True: time that moves by itself does not stop for timers.</summary>
+    /// <summary>True if the clock may pass timers when it advances by itself.</summary>
     public required bool PassesTimers { get; init; }
 
     public long Ticks => _cluster.Timeline.Ticks;
 
-    /// <summary>Rises whenever a workflow may have changed on some node.</summary>
+    /// <summary>A counter that increases whenever a workflow may have changed on any node.</summary>
     public long Changes { get; private set; }
 
     public bool IsAdvancing => Ticks < _target;
 
-    /// <summary>During an advance, the time to its start or to its end, whichever is nearer.</summary>
+    /// <summary>During an advance, the distance to its start or its end, whichever is nearer.</summary>
     public TimeSpan Depth => new(Math.Min(Ticks - _origin, _target - Ticks));
 
     /// <summary>After settling, true if only the next occurrence of a schedule kept the clock from reaching a retry.</summary>
@@ -80,7 +100,7 @@ internal sealed class Pace : IObserver
         && Math.Min(_workUntil, TicksAfter(_jumps.UntilTimer(TimeSpan.Zero)) - BeforeTimer.Ticks) is var limit
         && limit > Ticks && _jumps.HasRetryWithin(new TimeSpan(limit - Ticks));
 
-    /// <summary>The test has given the cluster something to do.</summary>
+    /// <summary>Called when the test has given the cluster something to do.</summary>
     public void OnNewWork()
     {
         if (IsAdvancing) return;
@@ -89,19 +109,22 @@ internal sealed class Pace : IObserver
         _stopsAt = null;
     }
 
-    /// <summary>The test waits for a workflow, so a clock that was stopped goes on.</summary>
+    /// <summary>Called when the test waits for a workflow. A clock that was stopped by an exact advance then continues.</summary>
     public void OnAwaited()
     {
         if (_stopsAt is not null) OnNewWork();
     }
 
-    /// <summary>A fault has struck an attempt. The test has not asked for the time of its recovery, so no timer cuts that short.</summary>
+    /// <summary>
+    /// Called when a fault has been injected into an attempt. The test didn't ask for the time that the recovery takes, so timers must not
+    /// cut it short.
+    /// </summary>
     public void OnFault() => _recoversUntil = Ticks + StuckAfter.Ticks;
 
-    /// <summary>Until there is new work, only what is under way goes on.</summary>
+    /// <summary>Stops advancing to retries until there is new work. Only work in progress continues.</summary>
     public void HoldRetries() => _finishesWork = false;
 
-    /// <summary>Notes which timers an advance may pass, before the cluster settles for it.</summary>
+    /// <summary>Records which timers an advance may pass. Call it before the cluster settles for that advance.</summary>
     public void PlanAdvance(TimeSpan time)
     {
         _asked = Ticks + time.Ticks;
@@ -122,7 +145,9 @@ internal sealed class Pace : IObserver
         ShowTime();
     }
 
-    /// <summary>Something is under way that shows within this time.</summary>
+    /// <summary>
+    /// Keeps the simulation running for the given time, because something is in progress that will have an effect by then.
+    /// </summary>
     public void KeepRunning(TimeSpan time)
     {
         _runUntil = Math.Max(_runUntil, Ticks + time.Ticks);
@@ -134,7 +159,7 @@ internal sealed class Pace : IObserver
 
     public void OnAppended(int node, ReadOnlyMemory<byte> record) => Changes++;
 
-    /// <summary>Lets the next events happen.</summary>
+    /// <summary>Runs the next events.</summary>
     public void Step() => RunUntil(Math.Min(_cluster.Timeline.NextTicks, Ticks + AfterDeadline.Ticks));
 
     public void RunUntil(long ticks)
@@ -143,7 +168,7 @@ internal sealed class Pace : IObserver
         ShowTime();
     }
 
-    /// <summary>Goes on with what is under way.</summary>
+    /// <summary>Runs the next events if work is in progress.</summary>
     public bool TryRunOn()
     {
         if (Ticks >= Math.Min(_runUntil, _workUntil)) return false;
@@ -151,7 +176,7 @@ internal sealed class Pace : IObserver
         return true;
     }
 
-    /// <summary>Goes towards the time that the test has asked for.</summary>
+    /// <summary>Advances toward the time that the test has requested, but not beyond the next run of a background service.</summary>
     public bool TryAdvance(long choreTicks)
     {
         if (IsAdvancing && Ticks >= _asked && !PassesTimers && IsTimerInTheWay()) _target = Ticks;
@@ -159,7 +184,9 @@ internal sealed class Pace : IObserver
         return IsAdvancing || Ticks < Math.Min(_runUntil, _workUntil);
     }
 
-    /// <summary>Waits for open tasks unless they are stuck, and for retries that come soon. It stops short of the next timer.</summary>
+    /// <summary>
+    /// Advances for unfinished tasks unless they are stuck, and for retries that are due soon. By default, it stops before the next timer.
+    /// </summary>
     public bool TryFinishWork(long choreTicks)
     {
         if (!_finishesWork) return false;
@@ -169,7 +196,10 @@ internal sealed class Pace : IObserver
         return TryWorkUntil(Math.Min(_workUntil, timer - BeforeTimer.Ticks), choreTicks, _jumps.HasLiveTasks);
     }
 
-    /// <summary>A test that waits for a workflow asks for the time that its tasks and retries take, with all timers on the way.</summary>
+    /// <summary>
+    /// Advances for a workflow that the test is waiting for. Waiting implies the time that its tasks and retries need, so timers on the way
+    /// are passed.
+    /// </summary>
     public bool TryFinishAwaited(IEnumerable<WorkflowId> awaited, long choreTicks) =>
         _finishesWork && awaited.Any(workflow => _jumps.IsAtWork(workflow, new TimeSpan(_workUntil - Ticks)))
         && TryWorkUntil(_workUntil, choreTicks, _jumps.HasOpenTasks);
@@ -194,7 +224,8 @@ internal sealed class Pace : IObserver
         _onMoved(_shown);
     }
 
-    // An open task may also wait for something that has no deadline, such as a lease. So it is looked at, though ever less often.
+    // An unfinished task may be waiting for something without a known deadline, such as a lease. The skips are therefore limited, and grow
+    // with the time since the last activity.
     private void JumpToNext(long limit)
     {
         var deadline = TicksAfter(_jumps.UntilDeadline);

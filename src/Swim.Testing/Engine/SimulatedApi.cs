@@ -11,7 +11,10 @@ using Swim.Node.Serving;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>A simulated node as the services of the API see it. Without an <paramref name="index"/>, the first that is up.</summary>
+/// <summary>
+/// Adapts a simulated node to <c>IApiNode</c>, so that the real gRPC services can run on a test cluster. If <paramref name="index"/> is
+/// null, it uses the first node that is up.
+/// </summary>
 internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 {
     public NodeOptions Options => nodes.Options;
@@ -20,7 +23,7 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 
     public string Name => Seen.Name;
 
-    // A call waits for a node that is starting.
+    // This is always true, because a call to a node that is still starting waits for it.
     public bool HasJoined => true;
 
     public int ClusterLevel => Seen.ClusterLevel;
@@ -45,7 +48,7 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 
     public ClusterSight Sight => new(Seen.Members, Seen.Pools);
 
-    // A seed has to repeat the order of calls.
+    // Batches are processed sequentially, so that a seed reproduces the order of calls.
     public int BatchConcurrency => 1;
 
     public Gate? Gate => null;
@@ -75,7 +78,7 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
     public Guid NewGuid() => nodes.NewGuid();
 }
 
-/// <summary>What other threads may see of a simulated node.</summary>
+/// <summary>An immutable snapshot of a simulated node, which threads other than the <c>Driver</c> may read.</summary>
 internal sealed record NodeSight(int Index, NodeId Id, bool IsUp, MembersSnapshot Members, PoolDirectory Pools)
 {
     /// <summary>The nodes on the other side of a partition.</summary>

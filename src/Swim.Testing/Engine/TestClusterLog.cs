@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>The log events of the test cluster itself.</summary>
+/// <summary>The log messages of the test cluster itself, as opposed to those of its nodes.</summary>
 internal static partial class TestClusterLog
 {
     [LoggerMessage(2100, LogLevel.Warning,

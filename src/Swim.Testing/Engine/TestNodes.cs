@@ -20,10 +20,13 @@ using Swim.Node.Serving;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>What an application has in place of its node: simulated ones, which start when they are first needed.</summary>
+/// <summary>
+/// Replaces an application's embedded node with simulated nodes, and points the application's client at them. <c>AddSwimTestCluster</c>
+/// registers it. The nodes and their <c>Driver</c> start when they are first needed.
+/// </summary>
 internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDisposable
 {
-    // No name in this domain ever resolves.
+    // The .invalid domain never resolves, so no real connection can be made by accident.
     private const string Host = "simulated.invalid";
 
     private readonly SwimTestOptions _test;
@@ -47,7 +50,10 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
 
     public IReadOnlySet<string> Tools => Options.OwnTools;
 
-    /// <summary>The application's own, for what a simulated node has too: retention, aging, limits and secrets.</summary>
+    /// <summary>
+    /// The application's own node options. Simulated nodes use the settings that apply to them, such as retention, priority aging, limits
+    /// and secrets.
+    /// </summary>
     public NodeOptions Options => field ??= ReadOptions();
 
     public DeclarationBook Declarations => field ??= ReadDeclarations();
@@ -58,7 +64,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
 
     public TimeProvider Time => _time;
 
-    // On the virtual clock a wait lasts until there is news, and a seed has to repeat the order of calls.
+    // On the virtual clock, a wait lasts until something changes. Calls are sequential, so that a seed reproduces their order.
     public SubmitLimits SubmitLimits { get; } = new(WaitMs: 0, Concurrency: 1);
 
     public string? WhyNoneAnswers => null;
@@ -69,7 +75,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
     {
         client.Servers = [.. Enumerable.Range(0, Count).Select(AddressOf)];
         (client.Token, client.TokenFile, client.TokenProvider) = ("", null, null);
-        // A real pause changes nothing on a virtual clock.
+        // Waiting in real time between retries doesn't help, because the virtual clock doesn't advance meanwhile.
         client.BackoffMin = client.BackoffMax = TimeSpan.FromMilliseconds(1);
     }
 
@@ -78,6 +84,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
         _services.GetService<ILoggerFactory>(), Surroundings.Of(_services));
 
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed) =>
+        // The port of a simulated address is the node's index plus 1.
         new LocalInvoker(new SimulatedApi(this, server.Port - 1), closed);
 
     public V1.GetMembersResponse? MembersAt(int node)
@@ -126,7 +133,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
         var code = _services.GetRequiredService<IOptions<SwimNodeOptions>>().Value;
         var configuration = _services.GetService<IConfiguration>() ?? new ConfigurationBuilder().Build();
         var tools = _services.GetRequiredService<HandlerTable>().Names.ToFrozenSet();
-        // These nodes open no files and ports, so most settings cannot be wrong.
+        // Simulated nodes open no files or ports, so only the retention settings need validation.
         var node = EmbeddedSettings.Read(code, configuration, static node => node.Forgetting.Validate());
         return node with { OwnTools = tools, AllowShell = true };
     }
@@ -139,5 +146,5 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
     }
 }
 
-/// <summary>All that a simulated cluster is made of.</summary>
+/// <summary>The options and services from which a test cluster is built.</summary>
 internal sealed record Setting(SwimTestOptions Test, NodeOptions Node, IServiceProvider Services, VirtualTime Time, ToolStubs Stubs);

@@ -12,7 +12,10 @@ using WorkerStream = Swim.Simulation.Workers.WorkerStream;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>The application's handlers in one life of one simulated node. They run as in a real node, but each as a turn.</summary>
+/// <summary>
+/// Connects the application's handlers to one process of a simulated node, as an in-process worker. The handlers run as they do on a real
+/// node, except that each attempt is a <c>UserWorkItem</c>, so only one runs at a time.
+/// </summary>
 internal sealed class TestWorker(Setting setting, Machines machines, Turns turns, Faults faults, SimNode node)
 {
     private static readonly TimeSpan LinkDelay = TimeSpan.FromMilliseconds(0.05);
@@ -92,7 +95,7 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
         turns.Add(turn);
     }
 
-    // This does not run on the driver's thread.
+    // This method runs on a handler thread. The action that it returns runs on the driver's thread.
     private async Task<Action> RunAsync(string token, V1.Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
         var end = await setting.Services.GetRequiredService<AttemptRunner>().RunAsync(task, _name, outbox, stop).ConfigureAwait(false);

@@ -6,7 +6,9 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Testing.Engine;
 
-/// <summary>Stands for the tools that would leave the process.</summary>
+/// <summary>
+/// Holds the stubs that replace the HTTP and shell tools in a test cluster, so that tests never send real requests or start programs.
+/// </summary>
 internal sealed class ToolStubs
 {
     private static readonly string[] Tools = [ToolCatalog.HttpGet, ToolCatalog.HttpPost, ToolCatalog.Shell];
@@ -17,7 +19,7 @@ internal sealed class ToolStubs
         ? answer
         : throw new ArgumentException($"Only {string.Join(", ", Tools)} can be stubbed. Add a handler for '{tool}'.", nameof(tool));
 
-    /// <summary>Null for a tool that needs no stub.</summary>
+    /// <summary>Runs the tool's stub, or fails if none is set. Returns null for a tool that doesn't need a stub.</summary>
     public ToolOutcome? Run(string tool, JsonObject arguments)
     {
         if (!Tools.Contains(tool)) return null;

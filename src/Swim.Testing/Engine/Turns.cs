@@ -4,8 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swim.Testing.Engine;
 
 /// <summary>
-/// Runs the application's code, one piece at a time and on real threads, while virtual time stands still. A piece that waits for a workflow
-/// lets the next one run.
+/// Runs the application's code for a test cluster, one work item at a time, so that a seed reproduces the order. The code runs on real
+/// threads while virtual time is stopped. A work item that waits for a workflow lets the next one start.
 /// </summary>
 internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
 {
@@ -25,14 +25,14 @@ internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
         var turn = _waiting.Dequeue();
         _running.Add(turn);
         turn.Renew();
-        // Another turn may be blocking the own thread while it waits for a workflow.
+        // Another work item may be blocking the dedicated thread while it waits for a workflow.
         if (_running.Count > 1) _ = Task.Run(() => Run(turn));
         else StartOnOwnThread(turn);
         return turn;
     }
 
-    /// <summary>How long the one that runs may still take; null if none does.</summary>
-    /// <exception cref="TimeoutException">It has taken too long.</exception>
+    /// <summary>Returns how much longer the active work item may run, or null if none is active.</summary>
+    /// <exception cref="TimeoutException">The work item has exceeded the timeout.</exception>
     public TimeSpan? TimeToWait()
     {
         if (_running.Find(static turn => turn.Polls == 0) is not { } active) return null;
@@ -49,7 +49,7 @@ internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
         _running.ForEach(static turn => turn.Stop());
     }
 
-    // The threads of the pool would spin after each turn.
+    // A dedicated thread is used because pool threads would spin after each work item.
     private void StartOnOwnThread(Turn turn)
     {
         _starting.Add(turn);
@@ -73,9 +73,11 @@ internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
     }
 }
 
-/// <summary>One attempt of a handler, or one round of a chore.</summary>
-/// <param name="name">What messages call it.</param>
-/// <param name="run">Runs it. The action that it gives is then done on the driver's thread.</param>
+/// <summary>
+/// One piece of the application's code that a test cluster runs: an attempt of a handler, or a round of a background service.
+/// </summary>
+/// <param name="name">The name to use in error messages.</param>
+/// <param name="run">Runs the code. The action that it returns is then run on the driver's thread.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A stop may come while it ends, and the source holds no timer.")]
 internal sealed class Turn(string name, Func<CancellationToken, Task<Action>> run)
 {
@@ -84,23 +86,25 @@ internal sealed class Turn(string name, Func<CancellationToken, Task<Action>> ru
     private readonly CancellationTokenSource _stop = new();
     private volatile bool _hasEnded;
 
-    /// <summary>The turn whose code is calling; null for that of the test, and for work that a handler has left behind.</summary>
+    /// <summary>The work item whose code is calling. It is null for the test's own code, and for work that outlives its handler.</summary>
     public static Turn? Current => Flowing.Value is { _hasEnded: false } turn ? turn : null;
 
     public string Name => name;
 
-    /// <summary>How many of its calls wait for a workflow.</summary>
+    /// <summary>
+    /// The number of the work item's calls that are waiting for a workflow. While it is positive, other work items may run.
+    /// </summary>
     public int Polls { get; set => (field, ActiveSince) = (value, Stopwatch.GetTimestamp()); }
 
-    /// <summary>Since when it has run without waiting for the cluster.</summary>
+    /// <summary>The <c>Stopwatch</c> timestamp since which the work item has run without waiting for the cluster.</summary>
     public long ActiveSince { get; private set; }
 
-    /// <summary>Told before it waits for a workflow.</summary>
+    /// <summary>Called before the work item waits for a workflow.</summary>
     public Action? OnWaiting { get; init; }
 
     public void Stop() => _ = _stop.CancelAsync();
 
-    /// <summary>Its time begins anew.</summary>
+    /// <summary>Restarts the work item's timeout.</summary>
     public void Renew() => ActiveSince = Stopwatch.GetTimestamp();
 
     public async Task<Action> RunAsync()

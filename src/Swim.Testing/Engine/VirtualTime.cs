@@ -1,14 +1,14 @@
 namespace Swim.Testing.Engine;
 
 /// <summary>
-/// The clock of a simulated cluster, for any thread. Its timers are real ones: virtual time stands still while a handler runs, so a handler
-/// that waited for it would wait for ever.
+/// The virtual clock of a test cluster as a <c>TimeProvider</c>, which any thread can read. Its timers use real time. Virtual time is
+/// stopped while a handler runs, so a handler that waited for a virtual timer would wait forever.
 /// </summary>
 internal sealed class VirtualTime(DateTimeOffset start) : TimeProvider
 {
     private long _ticks;
 
-    /// <summary>Since the start.</summary>
+    /// <summary>The virtual time since the start of the test.</summary>
     public TimeSpan Elapsed
     {
         get => new(Volatile.Read(ref _ticks));

@@ -6,10 +6,16 @@ using Swim.Core.Workflows.Expressions;
 
 namespace Swim.Testing.Replay;
 
-/// <summary>Computes the arguments that a node would pass to the compensation of a step.</summary>
+/// <summary>
+/// Computes the arguments that a node would pass to the compensation of a workflow method's step. <c>SwimReplay</c> uses them to check that
+/// the new code can still read them.
+/// </summary>
 internal static class CompensationArguments
 {
-    /// <summary>Returns null if the arguments need a value that the step doesn't have.</summary>
+    /// <summary>
+    /// Resolves the references in the stored arguments, using the step's input and result. Returns null if they need a value that the step
+    /// doesn't have.
+    /// </summary>
     public static string? Resolve(string template, string input, string? result)
     {
         var (given, returned) = (Parse(input), Parse(result));

@@ -4,7 +4,10 @@ using Swim.Client.Workflows.Replay;
 
 namespace Swim.Testing.Replay;
 
-/// <summary>The handlers of the new code: those that are registered, and those of the types that a replay has called.</summary>
+/// <summary>
+/// Finds the handler that a tool name refers to in the code that <c>SwimReplay</c> is checking. It knows the registered handlers, and the
+/// handlers of remote types that are registered or that a replay has called.
+/// </summary>
 internal sealed class KnownHandlers(HandlerTable registered, IEnumerable<HandlerClass> classes)
 {
     private readonly HandlerClass[] _remote = [.. classes.Where(static one => one.IsRemote)];
@@ -12,7 +15,10 @@ internal sealed class KnownHandlers(HandlerTable registered, IEnumerable<Handler
 
     public bool IsRegistered(string tool) => registered.Find(tool) is not null;
 
-    /// <summary>Handlers with a suffix don't count, because a replay needs them even if the rest of their pool is left out.</summary>
+    /// <summary>
+    /// Returns true if the application serves the tool's pool. Handlers that are registered with a suffix don't count, because a replay
+    /// needs them even if the rest of their pool is omitted.
+    /// </summary>
     public bool HasPoolOf(string tool) =>
         registered.Names.Any(name => name.Split(':')[0] == tool.Split(':')[0] && registered[name].Source?.Owner.Suffix is null);
 

@@ -7,18 +7,21 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Testing.Replay;
 
-/// <summary>Reads the journals of all open runs of a namespace.</summary>
+/// <summary>
+/// Downloads the journals of all unfinished runs of workflow methods in a namespace, so that <c>SwimReplay</c> can replay them.
+/// </summary>
 internal sealed class OpenJournals(SwimClient client, string @namespace, Func<string, bool> isIgnored, bool journalsOnly)
 {
     private const int PageSize = 500;
     private const int ReadsAtOnce = 8;
 
-    /// <summary>True once a part of the cluster could not be asked for its runs.</summary>
+    /// <summary>True if part of the cluster couldn't be reached, so that some runs may be missing.</summary>
     public bool IsIncomplete { get; private set; }
 
     public async IAsyncEnumerable<JournalFile> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        // All pages are listed first, because a run that continues between two pages may appear on neither.
+        // All pages are listed before any journal is read, because a run that continues as a new run between two pages may appear on
+        // neither.
         var listed = await ListAsync(cancel).ConfigureAwait(false);
         var chains = new ChainDownload(client, @namespace, listed);
         foreach (var some in listed.Chunk(ReadsAtOnce))
@@ -28,13 +31,15 @@ internal sealed class OpenJournals(SwimClient client, string @namespace, Func<st
         }
     }
 
-    // Any step may have an undo, so every top-level run counts as having some. That leaves out the jobs, which may be very many.
+    // Any step may have a compensation, so every top-level workflow method reports HasUndos. Filtering by it excludes jobs, which can be
+    // very numerous.
     private static bool MayBeMethod(WorkflowSummary listed) => listed.ParentId.Length > 0 || listed.Details?.HasUndos != false;
 
     private async Task<List<string>> ListAsync(CancellationToken cancel)
     {
         var listed = new List<string>();
-        // The list also has the children that clean up after their step was cancelled. Names are no filter, since documents choose them.
+        // The list includes children that are cleaning up after their step was cancelled. It can't be filtered by name, because a document
+        // can have any name.
         var request = new ListWorkflowsRequest
         {
             Namespace = @namespace,
@@ -54,7 +59,7 @@ internal sealed class OpenJournals(SwimClient client, string @namespace, Func<st
         return listed;
     }
 
-    // Returns nothing for an ignored method, a workflow of another kind, and one that was deleted since it was listed.
+    // Returns nothing for an ignored method, a workflow that isn't a method, or one that was deleted after it was listed.
     private async Task<List<JournalFile>> FindAsync(ChainDownload chains, string id, CancellationToken cancel)
     {
         try

@@ -6,13 +6,21 @@ using Swim.Client.Workflows.Replay;
 
 namespace Swim.Testing.Replay;
 
-/// <summary>Finds the types as which a workflow method may read a signal or request that it hasn't received yet.</summary>
+/// <summary>
+/// Finds the payload types with which a workflow method may read a signal or request that it hasn't received yet, so that <c>SwimReplay</c>
+/// can check the stored payload. The types come from the replayed waits, and from the static <c>SwimEvent</c> and <c>SwimRequest</c>
+/// members that the method's code uses.
+/// </summary>
 internal sealed class SignalTypes(Type workflow, IEnumerable<Step> steps)
 {
     private ILookup<string, Type> ByName => field ??= steps.Where(static step => step.IsWaitForEvent)
         .Select(static step => (step.Name, Type: step.ResultType)).Concat(EventsUsedBy(workflow)).Distinct()
         .ToLookup(static one => one.Name, static one => one.Type);
 
+    /// <summary>
+    /// Returns the types for a signal's name. For an unknown name with a subject, such as <c>approval/7</c>, it tries the name without the
+    /// subject.
+    /// </summary>
     public IEnumerable<Type> Of(string name) =>
         !ByName.Contains(name) && name.LastIndexOf(Subjects.Separator) is > 0 and var subject ? Of(name[..subject]) : ByName[name];
 
@@ -36,7 +44,7 @@ internal sealed class SignalTypes(Type workflow, IEnumerable<Step> steps)
         }
         catch (Exception error) when (error is TargetInvocationException or TypeInitializationException or InvalidOperationException)
         {
-            // The member needs the running application, or belongs to an open generic type.
+            // The member can't be read without the running application, or belongs to an open generic type.
             return null;
         }
     }

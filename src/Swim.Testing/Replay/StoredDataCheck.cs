@@ -13,8 +13,9 @@ using WorkerTool = Swim.Client.Syntax.WorkerTool;
 namespace Swim.Testing.Replay;
 
 /// <summary>
-/// Checks what a replay doesn't notice in one run. Every unread member counts where the same type wrote the value. Elsewhere the code may
-/// read just a part on purpose, so only an apparent rename counts.
+/// Checks that the new code can read the stored values of one run, for <c>SwimReplay</c>. It finds problems that the replay itself doesn't
+/// detect, such as a renamed property whose value is silently lost. If the same type wrote a value, every unread member is reported.
+/// Otherwise the code may read only a part on purpose, so only an apparent rename is reported.
 /// </summary>
 internal sealed partial class StoredDataCheck
 {
@@ -39,7 +40,7 @@ internal sealed partial class StoredDataCheck
         }
     }
 
-    /// <summary>Checks the arguments, results and signals that the method has read.</summary>
+    /// <summary>Checks the arguments, results and signals that the method has already received.</summary>
     public IEnumerable<ValueProblem> CheckReceived(Handler method)
     {
         var least = _pending.StartedByDocument ? RenameEvidence.Weak : RenameEvidence.None;
@@ -47,7 +48,7 @@ internal sealed partial class StoredDataCheck
         return ofArguments.Concat(_trace.Steps.Where(static step => step.Completion.IsCompletedSuccessfully).SelectMany(CheckResult));
     }
 
-    /// <summary>Checks the open calls, and the signals that the method hasn't received yet.</summary>
+    /// <summary>Checks the unfinished calls, and the signals that the method hasn't received yet.</summary>
     public IEnumerable<ValueProblem> CheckOpen(Handler method, IReadOnlyCollection<string> ignored)
     {
         var types = new SignalTypes(method.Source!.Owner.Type, _trace.Steps);
@@ -56,7 +57,10 @@ internal sealed partial class StoredDataCheck
             .Concat(_pending.Signals.SelectMany(signal => signal.Json.Length > 0 ? CheckSignal(signal, types) : TooLong(signal, ignored)));
     }
 
-    /// <summary>Checks compensations and the tasks of running flows. A complete replay names the handler of each compensation.</summary>
+    /// <summary>
+    /// Checks the compensations, and the tasks of running flows. After a complete replay (<c>isReplayed</c>), the handler of every
+    /// compensation must be known.
+    /// </summary>
     public IEnumerable<ValueProblem> CheckTasks(bool isReplayed, IReadOnlyCollection<string> ignored) =>
         _pending.Tasks.Where(task => !ignored.Contains(task.Tool)).SelectMany(task => CheckTask(task, isReplayed));
 
@@ -75,7 +79,7 @@ internal sealed partial class StoredDataCheck
 
     private List<ValueProblem> CheckResult(Step step)
     {
-        // The replay has read the results that it received, and only objects have members.
+        // A result that the replay has received was already deserialized, so it needs checking only for unread members of objects.
         if (!_results.TryGetValue(step.Number, out var result)) return [];
         if (step.Completion.IsCompleted && !result.Contains('{', StringComparison.Ordinal)) return [];
         var isSameType = step.IsCall && _handlers.Find(step.Name, _trace) is { } handler && handler.Output == step.ResultType
@@ -86,10 +90,11 @@ internal sealed partial class StoredDataCheck
 
     private IEnumerable<ValueProblem> CheckArguments(Step step)
     {
-        // A child workflow is checked as a run of its own.
+        // A child workflow is checked as a separate run.
         if (!_calls.TryGetValue(step.Number, out var call)) return [];
         if (_handlers.Find(call.Name, _trace) is not { Declared.IsWorkflow: false } handler) return [];
-        // If a new call has the same problem, the code passes more than the handler needs, or the real handler has other types.
+        // A problem that a new call has too isn't caused by the change. Either the code passes more than the handler needs, or the real
+        // handler has other types.
         var unchanged = Check(step.InputJson).Where(problem => problem.Code == ValueCheck.Unread || !_handlers.IsRegistered(call.Name));
         return Check(call.Json).ExceptBy(unchanged.Select(static problem => problem.Subject), static problem => problem.Subject);
 
@@ -97,7 +102,7 @@ internal sealed partial class StoredDataCheck
             _values.OfArguments(ArgumentsIn(input), handler, RenameEvidence.None, $"the arguments of {step}");
     }
 
-    // If a name is used with several types, one that fits is enough.
+    // If a name is used with several types, it is enough that one of them fits.
     private List<ValueProblem> CheckSignal(PendingSignal signal, SignalTypes types) => types.Of(signal.Name)
         .Select(type => _values.OfValue(signal.Json, type, RenameEvidence.Weak, $"the unreceived signal '{signal.Name}'"))
         .MinBy(static problems => problems.Count) ?? [];
@@ -118,13 +123,14 @@ internal sealed partial class StoredDataCheck
         if (task.InFlow) return problems;
         if (CompensationArguments.Resolve(task.ArgumentsJson, call.Json, _results.GetValueOrDefault(task.Step)) is not { } arguments)
             return problems.Concat(CheckResultReferences(task, call, place));
-        // A compensation may be given an object of a derived type, with more members than its parameter has.
+        // A compensation may receive an object of a derived type, which has more members than its parameter.
         return _handlers.IsRegistered(task.Tool) || _values.CanRead(handler)
             ? problems.Concat(_values.OfArguments(arguments, handler, RenameEvidence.Weak, place))
             : problems;
     }
 
-    // The new handler will produce the result from which the stored compensation picks its arguments.
+    // The step has no result yet. The new handler will produce it, so it must still have the members that the stored compensation refers
+    // to.
     private IEnumerable<ValueProblem> CheckResultReferences(PendingTask task, DecisionCommand call, string place) =>
         from reference in ResultReference().Matches(task.ArgumentsJson)
         let member = reference.Groups["member"].Value

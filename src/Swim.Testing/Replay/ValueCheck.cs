@@ -7,10 +7,15 @@ using Swim.Client.Workflows.Replay;
 
 namespace Swim.Testing.Replay;
 
-/// <summary>A problem with a stored value. A run reports each <paramref name="Subject"/> only once.</summary>
+/// <summary>
+/// A problem that <c>SwimReplay</c> has found in a stored value. Each <paramref name="Subject"/> is reported only once per run.
+/// </summary>
 internal sealed record ValueProblem(string Code, string Subject, string Message);
 
-/// <summary>Reads one stored value with the new code. It reports the unread members that have at least the given evidence.</summary>
+/// <summary>
+/// Deserializes stored JSON with the new code's types, for <c>SwimReplay</c>. It reports values that can't be read, and stored members that
+/// nothing reads. An unread member counts only if it has at least the given evidence of a rename, and isn't in the accepted list.
+/// </summary>
 internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollection<string> accepted)
 {
     public const string Unread = "UNREAD_MEMBER";
@@ -46,14 +51,15 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
             .Where(member => member.Owner == handler.Declared.Name || member.Evidence > RenameEvidence.None);
     });
 
-    /// <summary>True if no value of this type has that member.</summary>
+    /// <summary>Returns true if no value of this type can have the given JSON member.</summary>
     public bool Lacks(Type type, string member) =>
         _json.ReadingContractOf(type) is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } contract
         && !contract.Properties.Any(property => property.Name == member || property.IsExtensionData);
 
-    /// <summary>False for a contract whose parameters only another program can deserialize.</summary>
+    /// <summary>Returns false if the handler is a contract whose parameters only another program can deserialize.</summary>
     public bool CanRead(Handler handler) => handler.Inputs.All.All(one => UnreadableTypes.FindIn(one.ParameterType, options) is null);
 
+    /// <summary>Returns the accepted names of each required argument.</summary>
     private IEnumerable<IEnumerable<string>> RequiredBy(Handler handler) => handler.Inputs.RecordFor(options) is { } record
         ? _json.ReadingContractOf(record).Properties.Where(static one => one.IsRequired).Select(static one => new[] { one.Name })
         : handler.Inputs.All.Where(static one => !UnreadArguments.IsOptional(one)).Select(one => handler.Inputs.NamesOf(one, options));
@@ -71,7 +77,7 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // Constructors and converters may throw anything.
+            // Constructors and converters can throw any exception.
             var message = $"The code cannot read {place}: {RunLimits.Cut(error.Message, QuoteLengthMax)} "
                 + "Keep the stored names and types, and give new members a default value.";
             return [new(Unreadable, place, message)];

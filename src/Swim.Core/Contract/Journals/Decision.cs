@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>One exchange with a workflow method: what it was told, and what it did.</summary>
+/// <summary>
+/// One entry in the journal of a workflow method, from which the method's code is replayed. It records one resumption of the method: the
+/// Unix time that the method saw, the inputs that it received, and the commands that it issued before it waited again.
+/// </summary>
 internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInput> Inputs, IReadOnlyList<DecisionCommand> Commands)
 {
     private static readonly WireForm<Decision> Form = new WireForm<Decision>(
@@ -28,7 +31,7 @@ internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInp
             static (ref to, decision) => to.Write(decision.Needs),
             static (ref from, decision) => decision with { Needs = from.ReadIndex() });
 
-    /// <summary>The version of the method that has decided. Zero stands for 1.</summary>
+    /// <summary>The version of the workflow method that made the decision. Zero stands for 1.</summary>
     public int Version { get; init; }
 
     /// <summary>The lowest version of the method that can continue the run, or 0 for any.</summary>

@@ -4,12 +4,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>What a workflow method does next. It travels as the output of its attempt.</summary>
-/// <param name="Documents">The canonical definitions that the calls run.</param>
-/// <param name="Commands">They are in the order in which the method has made them.</param>
+/// <summary>
+/// A workflow method's response to a <c>DecisionRequest</c>, which lists what the method does next. The worker reports it as the output of
+/// the method's attempt, and the planner stores it in the run's journal as a <c>Decision</c>.
+/// </summary>
+/// <param name="Documents">The canonical definitions of the workflows that the call commands run.</param>
+/// <param name="Commands">The commands, in the order in which the method issued them.</param>
 internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnlyList<DecisionCommand> Commands)
 {
-    // No JSON begins with this byte, and no returned workflow.
+    // The first byte of the encoding. It distinguishes a decision from the other kinds of output, JSON and a returned workflow.
     private const byte Mark = 1;
 
     private static readonly WireForm<DecisionAnswer> Form = new WireForm<DecisionAnswer>(
@@ -37,12 +40,12 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
     /// <inheritdoc cref="Decision.Needs"/>
     public int Needs { get; init; }
 
-    /// <summary>True if the method ends its run in order to continue as a new one.</summary>
+    /// <summary>True if the method finishes its run in order to continue as a new run.</summary>
     public bool Continues => Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }];
 
     public static bool IsIn(ReadOnlyMemory<byte> output) => output.Span is [Mark, ..];
 
-    /// <summary>Reads the output of an attempt. Returns null for anything that <see cref="Encode"/> has not written.</summary>
+    /// <summary>Decodes the output of an attempt. Returns null if the bytes weren't written by <see cref="Encode"/>.</summary>
     public static DecisionAnswer? Decode(ReadOnlyMemory<byte> output)
     {
         if (!IsIn(output)) return null;
@@ -57,7 +60,7 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
         }
     }
 
-    /// <summary>Returns the bytes to report as the output.</summary>
+    /// <summary>Returns the bytes to report as the attempt's output.</summary>
     public byte[] Encode()
     {
         var buffer = new ArrayBufferWriter<byte>();

@@ -3,20 +3,41 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
+/// <summary>The kind of a <c>DecisionCommand</c>. The values match <c>DecisionCommand.Kind</c> in workers.proto.</summary>
 internal enum CommandKind : byte
 {
+    /// <summary>Runs a document as a child workflow.</summary>
     Call = 1,
+
+    /// <summary>Waits for a signal, a deadline, or whichever comes first.</summary>
     Wait = 2,
+
+    /// <summary>Stops an unfinished call or wait.</summary>
     Cancel = 3,
+
+    /// <summary>Publishes the run's status.</summary>
     Status = 4,
+
+    /// <summary>Finishes the run with a result.</summary>
     Return = 5,
+
+    /// <summary>Fails the run with an error code and message.</summary>
     Fail = 6,
+
+    /// <summary>Finishes the run in response to a cancellation.</summary>
     Cancelled = 7,
+
+    /// <summary>Replies to the signal that a wait received.</summary>
     Reply = 9,
+
+    /// <summary>Continues the workflow in a new run. It directly precedes <c>Return</c>.</summary>
     Continue = 10,
 }
 
-/// <summary>Something that a workflow method does. The message of the same name in workers.proto says which fields each kind has.</summary>
+/// <summary>
+/// One action that a workflow method takes in a decision, such as calling a task, waiting or returning. <c>Step</c> is the number of the
+/// call or wait that the command applies to. The message of the same name in workers.proto says which fields each kind uses.
+/// </summary>
 internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
 {
     /// <summary>The last millisecond of the year 9999.</summary>
@@ -39,30 +60,34 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
             static (ref to, command) => to.Write(command.WaitsForStop),
             static (ref from, command) => command with { WaitsForStop = from.ReadBoolean() });
 
+    /// <summary>The name of the call, or of the signal to wait for.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>An index into <see cref="DecisionAnswer.Documents"/>.</summary>
+    /// <summary>The index of the call's definition in <see cref="DecisionAnswer.Documents"/>.</summary>
     public int Document { get; init; }
 
-    /// <summary>True for a call whose handler, once it is told to stop, has to return before later calls start.</summary>
+    /// <summary>True if, when this call is stopped, its handler must return before later calls start.</summary>
     public bool WaitsForStop { get; init; }
 
-    /// <summary>Canonical JSON.</summary>
+    /// <summary>The input, status, reply or result, as canonical JSON.</summary>
     public ReadOnlyMemory<byte> Json { get; init; }
 
-    /// <summary>Unix time, or 0 for none.</summary>
+    /// <summary>The deadline of a wait in Unix milliseconds, or 0 for none.</summary>
     public long DeadlineMs { get; init; }
 
     public string Code { get; init; } = "";
 
     public string Message { get; init; } = "";
 
+    /// <summary>The location in the method's source code, such as <c>Shop.cs:17</c>.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>Whether a person is to send the event of a wait. Null leaves that to its name.</summary>
+    /// <summary>True if a person is expected to send the signal for a wait. If null, the signal's name decides.</summary>
     public bool? IsApproval { get; init; }
 
-    /// <summary>Whether the wait takes any stored event, even one from after its deadline. Nodes before level 5 ignore this.</summary>
+    /// <summary>
+    /// True if the wait accepts any stored signal, even one from after its deadline. Nodes below language level 5 ignore this.
+    /// </summary>
     public bool IsPoll { get; init; }
 
     public bool OpensStep => Kind is CommandKind.Call or CommandKind.Wait;

@@ -3,22 +3,37 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
+/// <summary>The kind of a <c>DecisionInput</c>. The values match <c>DecisionInput.Kind</c> in workers.proto.</summary>
 internal enum InputKind : byte
 {
+    /// <summary>The run has started.</summary>
     Started = 1,
+
+    /// <summary>A call has succeeded.</summary>
     Succeeded = 2,
+
+    /// <summary>A call has failed.</summary>
     Failed = 3,
+
+    /// <summary>The deadline of a wait has passed.</summary>
     Due = 4,
+
+    /// <summary>A wait has received a signal.</summary>
     Event = 5,
+
+    /// <summary>The run is asked to stop, because of a cancellation or a timeout.</summary>
     Cancelled = 6,
 }
 
-/// <summary>Something that has happened to a run. The message of the same name in workers.proto says which fields each kind has.</summary>
+/// <summary>
+/// An event that is delivered to a workflow method, such as the result of a call or a signal. <c>Step</c> is the number of the call or wait
+/// that the event belongs to. The message of the same name in workers.proto says which fields each kind uses.
+/// </summary>
 internal sealed record DecisionInput(InputKind Kind, int Step = 0)
 {
     private const int Fields = 7;
 
-    /// <summary>Canonical JSON.</summary>
+    /// <summary>The arguments, result or signal payload, as canonical JSON.</summary>
     public ReadOnlyMemory<byte> Json { get; init; }
 
     public string Code { get; init; } = "";
@@ -27,6 +42,7 @@ internal sealed record DecisionInput(InputKind Kind, int Step = 0)
 
     public string EventId { get; init; } = "";
 
+    /// <summary>The run's random seed, for <c>InputKind.Started</c>.</summary>
     public ulong Seed { get; init; }
 
     public static void Write(ref MessagePackWriter writer, DecisionInput input)

@@ -3,11 +3,14 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>Asks a workflow method what to do next.</summary>
+/// <summary>
+/// Asks a workflow method for its next decision. The planner sends it with an attempt, and the worker resumes the method's code and
+/// responds with a <c>DecisionAnswer</c>.
+/// </summary>
 /// <param name="Id">The ID that the decision gets if its answer is stored.</param>
-/// <param name="After">The ID of the decision before it, or 0.</param>
-/// <param name="TimeMs">The Unix time that the method sees.</param>
-/// <param name="Inputs">What has happened since, in order.</param>
+/// <param name="After">The ID of the previous decision, or 0 if there is none.</param>
+/// <param name="TimeMs">The current time that the method sees, in Unix milliseconds.</param>
+/// <param name="Inputs">The events since the previous decision, in order.</param>
 internal sealed record DecisionRequest(ulong Id, ulong After, long TimeMs, IReadOnlyList<DecisionInput> Inputs)
 {
     private static readonly WireForm<DecisionRequest> Form = new WireForm<DecisionRequest>(

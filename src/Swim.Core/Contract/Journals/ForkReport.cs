@@ -2,7 +2,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>What the branches of a forked history have done. The message of the same name in the protos explains the fields.</summary>
+/// <summary>
+/// Describes a fork, in which the journal of a workflow method has split into conflicting branches. <c>Kept</c> has the steps of the branch
+/// that the run follows, <c>Lost</c> has the steps of the other branches, and <c>Children</c> lists the child workflows that have forked.
+/// </summary>
 internal sealed record ForkReport(IReadOnlyList<BranchStep> Kept, IReadOnlyList<BranchStep> Lost, IReadOnlyList<WorkflowId> Children)
 {
     public const int ShownMax = 200;
@@ -21,6 +24,7 @@ internal sealed record ForkReport(IReadOnlyList<BranchStep> Kept, IReadOnlyList<
             IsCut = from.ReadBoolean(),
         });
 
+    /// <summary>True if any of the lists is truncated.</summary>
     public bool IsCut { get; private init; }
 
     public ForkReport Cut(int max) => Kept.Count <= max && Lost.Count <= max && Children.Count <= max
@@ -28,7 +32,9 @@ internal sealed record ForkReport(IReadOnlyList<BranchStep> Kept, IReadOnlyList<
         : new([.. Kept.Take(max)], [.. Lost.Take(max)], [.. Children.Take(max)]) { IsCut = true };
 }
 
-/// <summary>A call on a branch, or the end of that branch, which has no number and no child.</summary>
+/// <summary>
+/// A call on one branch of a forked journal. The end of the branch is listed too, with step number 0 and no child workflow.
+/// </summary>
 internal sealed record BranchStep(int Step, string Name, string Source, WorkflowId? Child)
 {
     public static WireForm<BranchStep> Form { get; } = new(

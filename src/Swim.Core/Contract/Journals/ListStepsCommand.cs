@@ -2,7 +2,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>Reads at most <paramref name="Limit"/> steps of a run, beginning with the number <paramref name="From"/>.</summary>
+/// <summary>
+/// Reads up to <paramref name="Limit"/> steps (calls and waits) of a workflow method's run, starting at step number
+/// <paramref name="From"/>. The reply is <c>StepPage</c>.
+/// </summary>
 internal sealed record ListStepsCommand(string Namespace, WorkflowId Id, int From, int Limit) : WorkflowCommand(Namespace, Id)
 {
     public const int LimitMax = 1_000;
@@ -24,11 +27,15 @@ internal sealed record ListStepsCommand(string Namespace, WorkflowId Id, int Fro
             WithWholeValues = from.ReadBoolean(),
         });
 
-    /// <summary>With this or <see cref="Failed"/>, only such steps are listed.</summary>
+    /// <summary>
+    /// Selects the steps that the method is still waiting for. If neither this nor <see cref="Failed"/> is set, all steps are listed.
+    /// </summary>
     public bool Open { get; init; }
 
+    /// <summary>Selects the steps that have failed.</summary>
     public bool Failed { get; init; }
 
+    /// <summary>True to return arguments and results in full, even if they are large.</summary>
     public bool WithWholeValues { get; init; }
 
     internal override bool IsRead => true;
@@ -36,7 +43,10 @@ internal sealed record ListStepsCommand(string Namespace, WorkflowId Id, int Fro
     internal override int OwnerLevel => JournalLimits.Level;
 }
 
-/// <summary>A page of steps. <c>ListStepsResponse</c> in workflows.proto explains the fields.</summary>
+/// <summary>
+/// The reply to a <c>ListStepsCommand</c>. <c>Next</c> is the first step of the next page, or 0 on the last page. The counts cover the
+/// whole run.
+/// </summary>
 internal sealed record StepPage(IReadOnlyList<StepRow> Steps, int Next, int StepCount, int OpenCount, int FailedCount) : Reply
 {
     public static WireForm<StepPage> Form => new(

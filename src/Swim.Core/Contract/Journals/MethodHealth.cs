@@ -1,8 +1,8 @@
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>Counts the runs of workflow methods that one node plans, and that need an operator.</summary>
-/// <param name="WithoutQuorum">They have something to do, and too few of their owners answer.</param>
-/// <param name="Blocked">Their decisions fail.</param>
-/// <param name="NearLimit">Their journals are past half of a limit.</param>
-/// <param name="Report">It has the causes and remedies, and is null if all counts are 0.</param>
+/// <summary>Counts the runs of workflow methods that this node plans and that need an operator's attention.</summary>
+/// <param name="WithoutQuorum">The runs that have work to do, but can't reach a quorum of their owners.</param>
+/// <param name="Blocked">The runs whose decisions fail.</param>
+/// <param name="NearLimit">The runs whose journals have used more than half of a limit.</param>
+/// <param name="Report">A message with the causes and remedies, or null if all counts are 0.</param>
 internal readonly record struct MethodHealth(int WithoutQuorum, int Blocked, int NearLimit, string? Report);

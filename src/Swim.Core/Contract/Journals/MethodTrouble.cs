@@ -1,4 +1,6 @@
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>Some runs of workflow methods need an operator. The text counts them, and names one with its cause and remedy.</summary>
+/// <summary>
+/// Reports that some runs of workflow methods need an operator. The text counts them, and describes one with its cause and remedy.
+/// </summary>
 internal sealed record MethodTrouble(string Text) : Notice;

@@ -2,11 +2,16 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>Reads the decisions of a run that follow <paramref name="After"/>, up to and including <paramref name="Until"/>.</summary>
-/// <param name="Namespace">Must be the one that it was submitted to.</param>
-/// <param name="Id">The run.</param>
-/// <param name="After">The ID of a decision, or 0 to begin with the first.</param>
-/// <param name="Until">The ID of a decision, or 0 for the last one that the owner knows to be firm.</param>
+/// <summary>
+/// Reads the journal of a workflow method's run, for example to replay it. It returns the decisions after <paramref name="After"/>, up to
+/// and including <paramref name="Until"/>. The reply is <c>JournalPage</c>.
+/// </summary>
+/// <param name="Namespace">The namespace to which the workflow was submitted.</param>
+/// <param name="Id">The run's ID.</param>
+/// <param name="After">The ID of a decision, or 0 to start with the first decision.</param>
+/// <param name="Until">
+/// The ID of a decision, or 0 for the last decision that the owner knows to be committed (confirmed by a quorum).
+/// </param>
 internal sealed record ReadJournalCommand(string Namespace, WorkflowId Id, ulong After, ulong Until) : WorkflowCommand(Namespace, Id)
 {
     public static WireForm<ReadJournalCommand> Form => CommandForm.Of<ReadJournalCommand>(
@@ -23,7 +28,10 @@ internal sealed record ReadJournalCommand(string Namespace, WorkflowId Id, ulong
     internal override int OwnerLevel => JournalLimits.Level;
 }
 
-/// <summary>A page of a journal. It is <paramref name="FromStart"/> if the journal lacks the decision that it was to follow.</summary>
+/// <summary>
+/// The reply to a <c>ReadJournalCommand</c>. <paramref name="FromStart"/> is true if the journal doesn't contain the decision that the page
+/// should follow. The page then starts with the first decision, and the caller must discard the decisions that it has.
+/// </summary>
 internal sealed record JournalPage(IReadOnlyList<Decision> Decisions, bool FromStart, bool HasMore) : Reply
 {
     public static WireForm<JournalPage> Form => new(

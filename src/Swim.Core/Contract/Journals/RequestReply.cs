@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>A workflow method's reply to a request: a value in canonical JSON, or else an error code with a message.</summary>
+/// <summary>
+/// A workflow method's reply to a request, which is a signal whose sender waits for a reply. It has either a value in canonical JSON, or an
+/// error code and a message.
+/// </summary>
 internal sealed record RequestReply(ReadOnlyMemory<byte> Json, string Code, string Message)
 {
     private const int Fields = 3;

@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>Shows where a run stands in its chain. <c>WorkflowChain</c> in workflows.proto explains the fields.</summary>
+/// <summary>
+/// The position of a workflow method's run in its chain, which is a series of runs in which each has continued as the next. <c>Number</c>
+/// starts at 1. <c>Newest</c> is the newest run that this run knows of, which can be the run itself.
+/// </summary>
 internal sealed record RunChain(long Number, WorkflowId First, WorkflowId? Previous, WorkflowId? Next, WorkflowId Newest)
 {
     private const int Fields = 5;

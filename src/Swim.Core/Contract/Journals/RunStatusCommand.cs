@@ -4,7 +4,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>Asks where the run of a workflow method stands. It is answered with <see cref="RunStatus"/>.</summary>
+/// <summary>Reads the current status of a workflow method's run. The reply is <see cref="RunStatus"/>.</summary>
 internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
 {
     public static WireForm<RunStatusCommand> Form =>
@@ -15,7 +15,11 @@ internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : Workf
     internal override int OwnerLevel => JournalLimits.Level;
 }
 
-/// <summary>Where a run stands by its firm decisions. <c>GetWorkflowStatusResponse</c> in workflows.proto explains the fields.</summary>
+/// <summary>
+/// The status of a workflow method's run, based only on its committed decisions. <c>Json</c> is the status that the method itself
+/// published. <c>StrayEffects</c> lists the calls that succeeded after the method had abandoned them, and weren't compensated.
+/// <c>GetWorkflowStatusResponse</c> in workflows.proto explains the other fields.
+/// </summary>
 internal sealed record RunStatus(
     ReadOnlyMemory<byte> Json,
     int StepCount,
@@ -62,7 +66,7 @@ internal sealed record RunStatus(
             static (ref from, status) => status with { DiscardedEvents = from.ReadPairs(SignalId.Read) });
 }
 
-/// <summary>A call with its child, or a wait, which has none.</summary>
+/// <summary>Describes one step of a workflow method. A call has a child workflow, and a wait has none.</summary>
 internal sealed record StepView(int Step, string Name, WorkflowId? Child, long DeadlineMs, string Source)
 {
     private const int Fields = 5;

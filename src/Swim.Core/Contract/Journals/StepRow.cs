@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract.Journals;
 
-/// <summary>It has the numbers of <c>WorkflowStepKind</c> in workflows.proto.</summary>
+/// <summary>The kind of a workflow method's step. The values match <c>WorkflowStepKind</c> in workflows.proto.</summary>
 internal enum StepRowKind : byte
 {
     Task = 1,
@@ -13,7 +13,7 @@ internal enum StepRowKind : byte
     Event = 5,
 }
 
-/// <summary>It has the numbers of <c>WorkflowStepState</c> in workflows.proto.</summary>
+/// <summary>The state of a workflow method's step. The values match <c>WorkflowStepState</c> in workflows.proto.</summary>
 internal enum StepRowState : byte
 {
     Queued = 1,
@@ -28,7 +28,10 @@ internal enum StepRowState : byte
     Cancelled = 10,
 }
 
-/// <summary>A step with what has become of it. <c>StepDetails</c> in workflows.proto explains the fields.</summary>
+/// <summary>
+/// One row in the list of a workflow method's steps: a call or wait, with its current state and its values. <c>StepDetails</c> in
+/// workflows.proto explains the fields.
+/// </summary>
 internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState State)
 {
     private const int Fields = 11;
@@ -45,7 +48,7 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
 
     public ShownValue? Result { get; init; }
 
-    /// <summary>The value with which the method has replied to a request. An error reply is in <see cref="Code"/>.</summary>
+    /// <summary>The value with which the method replied to a request. For an error reply, <see cref="Code"/> is set instead.</summary>
     public ShownValue? Reply { get; init; }
 
     public string Code { get; init; } = "";
@@ -60,7 +63,7 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
 
     public long DueMs { get; init; }
 
-    /// <summary>About what it takes in an answer.</summary>
+    /// <summary>The approximate size of the row in a reply, in bytes.</summary>
     public int Size =>
         OwnBytes + View.Name.Length + View.Source.Length + Code.Length + Message.Length + (Arguments?.Size ?? 0) + (Result?.Size ?? 0)
         + (Reply?.Size ?? 0);
@@ -98,7 +101,10 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
         };
 }
 
-/// <summary>A value of so many bytes. Its <paramref name="Json"/> is empty if it is too large for a page.</summary>
+/// <summary>
+/// The arguments, result or reply of a step, as returned to clients. <c>Bytes</c> is the value's full size. <paramref name="Json"/> is
+/// empty if the value is too large for a page.
+/// </summary>
 internal sealed record ShownValue(ReadOnlyMemory<byte> Json, int Bytes, string Summary)
 {
     private const int Fields = 3;

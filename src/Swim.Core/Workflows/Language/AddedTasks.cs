@@ -4,14 +4,15 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// Finds the tasks that the C# client has added to the steps that somebody wrote: the wait before a job, and the gates and joins of a
-/// flow's choices. They are known by their names, because a mark in the document would change the ID of every existing flow.
+/// Finds the helper tasks that the C# client adds to the steps that the user wrote, so that they can be told apart when a workflow is
+/// displayed. These are the wait before a delayed job, and the gates and joins of a typed flow's branches. They are recognized by name,
+/// because a marker in the document would change the ID of every existing flow.
 /// </summary>
 internal static partial class AddedTasks
 {
     private const string Echo = "builtin:echo";
 
-    /// <summary>Gives their indexes, ascending. At least one task is always left.</summary>
+    /// <summary>Returns the indexes of the helper tasks, in ascending order. The result never includes all tasks.</summary>
     public static IReadOnlyList<int> Among<T>(IReadOnlyList<T> tasks, Func<T, (string Id, string Tool)> nameOf)
     {
         if (tasks is [var first, var second] && nameOf(first).Tool == ControlTools.Wait && nameOf(second).Id == Jobs.TaskId)
@@ -27,7 +28,7 @@ internal static partial class AddedTasks
         return added.Count < tasks.Count ? added : [];
     }
 
-    // A flow numbers all its tasks. In a loop, the number of the element follows.
+    // A typed flow appends a number to every task ID. In a loop, the element's index follows it.
     [GeneratedRegex(@"-[0-9]+(?:\.[0-9]+)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex OfFlow();
 

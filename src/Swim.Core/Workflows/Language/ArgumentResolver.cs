@@ -7,35 +7,39 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>Finds the whole value that a reference points into; false when there is none (a task not finished, failed, not there; a run without input). A JSON null is a value.</summary>
+/// <summary>
+/// Looks up the root value that a reference points into. Returns false if there is none, because the task is unfinished, failed or missing,
+/// or because the run has no input. A JSON null counts as a value.
+/// </summary>
 public delegate bool ValueLookup(ValueReference reference, out JsonNode? value);
 
-/// <summary>Gives the value at the end of a reference's path, or why there is none.</summary>
+/// <summary>Returns the value at the end of a reference's path, or sets <c>failure</c> if there is none.</summary>
 internal delegate JsonNode? ValueSource(ValueReference reference, out TaskFailure? failure);
 
 /// <summary>
-/// Puts values in the place of <c>$OUTPUT[...]</c> and <c>$INPUT</c> in arguments or in a workflow's <c>output</c>. Leaves its inputs as they are
-/// and answers a fresh tree. Bounded: the result has at most <see cref="WorkflowLimits.ArgumentsBytesMax"/> bytes and <see cref="DocumentLimits.DepthMax"/> levels.
+/// Replaces references such as <c>$OUTPUT[...]</c> and <c>$INPUT</c> with their values, in a task's arguments or a workflow's
+/// <c>output</c>. It builds a new JSON tree, and doesn't modify its inputs. The result is limited to
+/// <see cref="WorkflowLimits.ArgumentsBytesMax"/> bytes and <see cref="DocumentLimits.DepthMax"/> levels of nesting.
 /// </summary>
 public static class ArgumentResolver
 {
-    /// <summary>A path that the value does not have.</summary>
+    /// <summary>The error code for a path that doesn't exist in the value.</summary>
     public const string PathNotFound = "OUTPUT_PATH_NOT_FOUND";
 
-    /// <summary>A task without an output, or a run without input.</summary>
+    /// <summary>The error code for a reference to a task without an output, or to the input of a run that has none.</summary>
     public const string NotAvailable = "OUTPUT_NOT_AVAILABLE";
 
-    /// <summary>A malformed reference; a definition that the reader let pass has none.</summary>
+    /// <summary>The error code for a malformed reference, which can't occur in a validated definition.</summary>
     public const string Malformed = "OUTPUT_REFERENCE_MALFORMED";
 
-    /// <summary>The result would be larger or deeper than allowed.</summary>
+    /// <summary>The error code for a result that would be too large or too deeply nested.</summary>
     public const string TooLarge = "ARGUMENTS_TOO_LARGE";
 
     internal static readonly TaskFailure TooManyBytes = new(
         TooLarge, $"The arguments exceed {WorkflowLimits.ArgumentsBytesMax} bytes once outputs are put in: pass large data by reference.",
         Retryable: false);
 
-    /// <summary>The arguments with every reference replaced; else the failure, which is never retryable.</summary>
+    /// <summary>Replaces every reference in the arguments. On an error, returns false and a failure that is never retryable.</summary>
     public static bool TryResolve(
         JsonObject arguments, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved, [NotNullWhen(false)] out TaskFailure? failure)
     {
@@ -44,7 +48,10 @@ public static class ArgumentResolver
         return done && resolved is not null;
     }
 
-    /// <summary>The arguments of a task, as its tool wants them; else the failure, also where a value is of a kind that the tool cannot take.</summary>
+    /// <summary>
+    /// Resolves a task's arguments, and converts them to the types that its tool expects. Returns false and a failure if a reference can't
+    /// be resolved, or a value has the wrong type.
+    /// </summary>
     public static bool TryResolve(
         TaskDefinition task, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved,
         [NotNullWhen(false)] out TaskFailure? failure)
@@ -53,7 +60,9 @@ public static class ArgumentResolver
         return resolved is not null;
     }
 
-    /// <summary>The same for any value, such as a workflow's output.</summary>
+    /// <summary>
+    /// Replaces every reference in any JSON value, such as a workflow's output. On an error, returns false and a failure.
+    /// </summary>
     public static bool TryResolveValue(
         JsonNode? value, ValueLookup lookup, out JsonNode? resolved, [NotNullWhen(false)] out TaskFailure? failure)
     {
@@ -61,7 +70,10 @@ public static class ArgumentResolver
         return failure is null;
     }
 
-    /// <summary>The arguments of a task, as its tool wants them; null with a failure. <paramref name="pay"/> is told the work.</summary>
+    /// <summary>
+    /// Resolves a task's arguments, and converts them to the types that its tool expects. Returns null and a failure on an error.
+    /// <paramref name="pay"/> receives the cost, so that the caller can charge it to a work budget.
+    /// </summary>
     internal static JsonObject? Resolve(TaskDefinition task, ValueSource source, out TaskFailure? failure, Action<long>? pay = null)
     {
         if (Resolve(task.Arguments, source, out failure, pay) is not JsonObject resolved) return null;
@@ -78,7 +90,7 @@ public static class ArgumentResolver
         return (failure = pass.Failure) is null ? resolved : null;
     }
 
-    /// <summary>Follows paths into what a look-up finds.</summary>
+    /// <summary>Adapts a lookup of root values into a source that also follows each reference's path.</summary>
     internal static ValueSource Over(ValueLookup lookup) => (reference, out failure) =>
     {
         JsonNode? found = null;
@@ -94,7 +106,7 @@ public static class ArgumentResolver
         return new TaskFailure(NotAvailable, $"{cause}, so {reference.ToShown()} has no value.", Retryable: false);
     }
 
-    // Tools give bytes that are no text under another name.
+    // Tools return bytes that aren't UTF-8 under a name with the suffix _base64, so the message checks for that member.
     internal static TaskFailure NothingAt(ValueReference reference, Func<ValueReference, bool> isThere)
     {
         var last = reference.Steps[^1] + "_base64";
@@ -105,13 +117,15 @@ public static class ArgumentResolver
         return new TaskFailure(PathNotFound, $"There is nothing at {reference.ToShown()}: {advice}", Retryable: false);
     }
 
+    /// <summary>Holds the state of one traversal: the size of the result so far, the work done, and the first failure.</summary>
     private sealed class Pass(ValueSource source)
     {
+        /// <summary>The fixed cost of visiting one value.</summary>
         private const int StepsOfValue = 16;
 
         private int _bytes;
 
-        /// <summary>What it has cost, in bytes and steps.</summary>
+        /// <summary>The cost so far: one unit for each byte, plus a fixed amount for each value.</summary>
         public long Work { get; private set; }
 
         public TaskFailure? Failure { get; private set; }
@@ -168,6 +182,7 @@ public static class ArgumentResolver
             return (Failure = failure) is null ? value : null;
         }
 
+        /// <summary>Adds to the size of the result. Returns the value, or fails if the size limit is exceeded.</summary>
         private JsonNode? Spend(JsonNode? value, int bytes)
         {
             _bytes += bytes;

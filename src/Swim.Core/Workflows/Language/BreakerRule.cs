@@ -1,26 +1,29 @@
 namespace Swim.Core.Workflows;
 
-/// <summary>The settings of a circuit breaker. Tasks of one namespace share a breaker where all of them are equal.</summary>
+/// <summary>
+/// The settings of a circuit breaker, which stops attempts from starting after repeated failures. Tasks in one namespace share a breaker if
+/// all their settings are equal.
+/// </summary>
 public sealed record BreakerRule
 {
-    /// <summary>The highest <see cref="Failures"/> and <see cref="Successes"/>.</summary>
+    /// <summary>The maximum value of <see cref="Failures"/> and <see cref="Successes"/>.</summary>
     public const int CountMax = 10_000;
 
-    /// <summary>The pause doubles up to this, unless it begins higher.</summary>
+    /// <summary>The time that a breaker stays open doubles up to this limit, unless <c>Reset</c> is already longer.</summary>
     public static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>What <c>true</c> means.</summary>
+    /// <summary>The settings that <c>circuit_breaker: true</c> selects.</summary>
     public static readonly BreakerRule Default = new();
 
-    /// <summary>A key; empty for the tool's pool, or the host that an HTTP task names.</summary>
+    /// <summary>The name of the breaker. If empty, the name is the tool's pool, or the host of an HTTP task.</summary>
     public string Category { get; init; } = "";
 
-    /// <summary>So many bad ends in a row open it.</summary>
+    /// <summary>The number of consecutive failures that open the breaker.</summary>
     public int Failures { get; init; } = 5;
 
-    /// <summary>So many good probes close it.</summary>
+    /// <summary>The number of successful probes that close the breaker.</summary>
     public int Successes { get; init; } = 2;
 
-    /// <summary>How long it stays open at first.</summary>
+    /// <summary>How long the breaker initially stays open.</summary>
     public TimeSpan Reset { get; init; } = TimeSpan.FromSeconds(30);
 }

@@ -4,7 +4,10 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>The fields of <see cref="Scheduling"/> as they are stored: null where all is default.</summary>
+/// <summary>
+/// Converts a task's <see cref="Scheduling"/> settings to the JSON values that <c>CanonicalWorkflow</c> stores. Each method returns null
+/// for a default setting, so that the field is omitted and equivalent documents get equal bytes.
+/// </summary>
 internal static class CanonicalScheduling
 {
     public static JsonNode? Of(Priority priority) => Word(priority, Priority.Normal);
@@ -35,6 +38,7 @@ internal static class CanonicalScheduling
         ("on_limit", Word(limit.OnLimit, OnLimit.Queue)),
         ("adaptive", limit.IsAdaptive ? true : null));
 
+    /// <summary>Returns the lowercase name of an enum value, or null if it is the default.</summary>
     public static string? Word<T>(T value, T usual)
         where T : struct, Enum => value.Equals(usual) ? null : EnumName.Lower(value);
 

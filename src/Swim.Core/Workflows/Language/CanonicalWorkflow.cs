@@ -8,18 +8,25 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// The one byte form of a definition: canonical JSON in the language itself, with aliases resolved, defaults and the dependencies
-/// that arguments imply left out. Equal meaning gives equal bytes, whether it was written in YAML or JSON; tasks keep their order.
+/// Writes the canonical form of a workflow definition, which nodes store and hash to compute the workflow's ID. It is canonical JSON in the
+/// document language itself, with aliases resolved, and without defaults or dependencies that the arguments imply. Equivalent YAML and JSON
+/// documents produce equal bytes, and tasks keep their order. Because fields are sorted, this class can also read a few of them without
+/// parsing the whole definition.
 /// </summary>
 public static class CanonicalWorkflow
 {
-    // Sorts before every field, so that it is found without reading the rest; no document that is submitted may have it.
+    // This field sorts before all others, so it can be read without parsing the rest. A submitted document must not contain it.
     private const string LevelName = "$level";
 
-    /// <summary>The bytes of <paramref name="definition"/>, which <see cref="WorkflowReader.FromCanonical"/> reads back.</summary>
+    /// <summary>
+    /// Returns the canonical form of <paramref name="definition"/>, which <see cref="WorkflowReader.FromCanonical"/> can read back.
+    /// </summary>
     public static byte[] Write(WorkflowDefinition definition) => WriteChild(definition, null);
 
-    /// <summary>With <paramref name="elements"/>, the bytes of a child that has this body.</summary>
+    /// <summary>
+    /// Returns the canonical form of a definition. If <paramref name="elements"/> is set, the result is a child workflow with this body and
+    /// that number of elements.
+    /// </summary>
     internal static byte[] WriteChild(WorkflowDefinition definition, int? elements)
     {
         var buffer = CanonicalBuffer.Rent();
@@ -31,10 +38,13 @@ public static class CanonicalWorkflow
         return buffer.Finish();
     }
 
-    /// <summary>True when these canonical bytes are of a child; the first of them are enough.</summary>
+    /// <summary>Returns true if the canonical bytes define a child workflow. Only the start of the bytes is needed.</summary>
     internal static bool IsChild(ReadOnlySpan<byte> canonical) => Split(canonical, out var rest) > 0 && rest.StartsWith("\"$of\":"u8);
 
-    /// <summary>True when these canonical bytes are of a workflow of <see cref="WorkflowConsistency.Majority"/>: told without reading them all.</summary>
+    /// <summary>
+    /// Returns true if the canonical bytes define a workflow with <see cref="WorkflowConsistency.Majority"/>. Only the start of the bytes
+    /// is read.
+    /// </summary>
     public static bool IsMajority(ReadOnlySpan<byte> canonical)
     {
         Split(canonical, out var rest);
@@ -42,11 +52,15 @@ public static class CanonicalWorkflow
     }
 
     /// <summary>
-    /// The <see cref="LanguageLevel"/> that a node must understand to run these canonical bytes; the first of them are enough.
+    /// Returns the <see cref="LanguageLevel"/> that a node must support to run the canonical definition. Only the start of the bytes is
+    /// needed.
     /// </summary>
     public static int LevelOf(ReadOnlySpan<byte> canonical) => Split(canonical, out _);
 
-    /// <summary>The labels in these canonical bytes, as <see cref="RunLabels"/> has them. The tasks come later, and are not read.</summary>
+    /// <summary>
+    /// Returns the labels of a canonical definition, in the format of <see cref="RunLabels"/>. The tasks sort after the labels, and aren't
+    /// read.
+    /// </summary>
     internal static IReadOnlyList<string> LabelsOf(ReadOnlySpan<byte> canonical)
     {
         try
@@ -56,14 +70,14 @@ public static class CanonicalWorkflow
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
-            // Whoever runs the definition says what is wrong with it.
+            // The error is reported when the definition is read in order to run it.
             return [];
         }
     }
 
     /// <summary>
-    /// The refusal of a definition that is too large together with the run's input and, where one is stored beside it, its plan; null when
-    /// it is not.
+    /// Returns an error if the definition, the run's input and the compiled plan (if one is stored) together exceed the size limit. Returns
+    /// null otherwise.
     /// </summary>
     public static DocumentError? CheckSize(ReadOnlySpan<byte> canonical, ReadOnlySpan<byte> input, ReadOnlySpan<byte> plan = default)
     {
@@ -75,7 +89,7 @@ public static class CanonicalWorkflow
             0, 0, "$");
     }
 
-    // Names are sorted.
+    // Moves the reader to the value of a property. The names are sorted, so the search stops at the first name that sorts later.
     private static bool TrySkipTo(ref Utf8JsonReader reader, ReadOnlySpan<byte> name)
     {
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && reader.ValueSpan.SequenceCompareTo(name) < 0)
@@ -95,7 +109,8 @@ public static class CanonicalWorkflow
         return labels;
     }
 
-    // The level, and what follows it. One that is no number is none that this program could understand.
+    // Returns the language level, and the bytes after that field. A level that isn't a positive number is returned as int.MaxValue, so that
+    // the definition counts as unsupported.
     private static int Split(ReadOnlySpan<byte> canonical, out ReadOnlySpan<byte> rest)
     {
         var head = "{\"$level\":"u8;
@@ -150,7 +165,7 @@ public static class CanonicalWorkflow
         buffer.Close('}');
     }
 
-    // Members in sorted order; a test compares with CanonicalJson, which sorts.
+    // The members must be written in sorted order. A test compares the result with that of CanonicalJson, which sorts them.
     private static void WriteTask(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task)
     {
         buffer.Item();
@@ -196,7 +211,8 @@ public static class CanonicalWorkflow
         buffer.Close('}');
     }
 
-    // With control flow a reference alone may mean less than a dependency.
+    // Omits the dependencies that the task's references imply. With control flow, a reference may only require that the other task has
+    // finished (TaskFlow.Watched), so only those dependencies are omitted.
     private static void WriteDependsOn(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task) => WriteList(buffer,
         "depends_on",
             [.. task.DependsOn.Except(definition.Level >= TaskFlow.Level ? task.Flow.Watched : task.Inputs)
@@ -226,7 +242,7 @@ public static class CanonicalWorkflow
         buffer.Close(']');
     }
 
-    // For a handler, one attempt is not the same as saying nothing.
+    // For a worker's tool, an explicit single attempt isn't the default, because it overrides the handler's own setting.
     private static bool IsDefault(RetryPolicy retry, TaskNeed need) =>
         need.IsForWorker ? retry == WorkflowDefaults.NoRetry with { MaxAttempts = 0 } : retry.MaxAttempts == 1;
 

@@ -1,12 +1,20 @@
 namespace Swim.Core.Workflows;
 
-/// <summary>An order in which tasks can run, found by Kahn's algorithm (1962): the same input gives the same order.</summary>
-/// <param name="Order">All indexes, dependencies first; incomplete when there is a cycle.</param>
-/// <param name="Layers">Tasks on the longest chain.</param>
-/// <param name="Cycle">Indexes along one cycle, each waiting for the next and the last for the first, from the lowest; empty when there is none.</param>
+/// <summary>
+/// A topological order of a workflow's tasks, computed with Kahn's algorithm (1962). The same input always gives the same order.
+/// </summary>
+/// <param name="Order">All task indexes, each after its dependencies. The list is incomplete if there is a cycle.</param>
+/// <param name="Layers">The number of tasks on the longest chain of dependencies.</param>
+/// <param name="Cycle">
+/// The task indexes along one cycle, starting with the lowest. Each task depends on the next, and the last depends on the first. The list
+/// is empty if there is no cycle.
+/// </param>
 public sealed record DependencyOrder(IReadOnlyList<int> Order, int Layers, IReadOnlyList<int> Cycle)
 {
-    /// <summary>Orders tasks of which number i waits for <c>dependsOn[i]</c>; all indexes must exist and repeat in no list.</summary>
+    /// <summary>
+    /// Sorts the tasks, where task i depends on the tasks in <c>dependsOn[i]</c>. Every index must exist, and must not be repeated within a
+    /// list.
+    /// </summary>
     public static DependencyOrder Of(IReadOnlyList<IReadOnlyList<int>> dependsOn)
     {
         var waiting = dependsOn.Select(others => others.Count).ToArray();
@@ -36,7 +44,7 @@ public sealed record DependencyOrder(IReadOnlyList<int> Order, int Layers, IRead
         return dependents;
     }
 
-    // Every task that still waits waits for another one that does, so walking along must come back to a task already passed.
+    // Every task that is still blocked depends on another blocked task, so following those dependencies must eventually revisit a task.
     private static List<int> FindCycle(IReadOnlyList<IReadOnlyList<int>> dependsOn, int[] waiting)
     {
         var passed = new Dictionary<int, int>();

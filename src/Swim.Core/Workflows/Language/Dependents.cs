@@ -1,8 +1,12 @@
 namespace Swim.Core.Workflows;
 
-/// <summary>Who depends on whom, the other way round than a definition has it: two arrays for the whole graph.</summary>
+/// <summary>
+/// The reverse of a workflow's dependency graph, which finds the tasks that depend on a given task. To save memory, the whole graph is
+/// stored in two arrays (compressed sparse row format).
+/// </summary>
 internal sealed class Dependents
 {
+    // The dependents of task i are the entries of _dependents from _offsets[i] up to, but not including, _offsets[i + 1].
     private readonly int[] _from;
     private readonly int[] _tasks;
 
@@ -23,6 +27,6 @@ internal sealed class Dependents
         }
     }
 
-    /// <summary>The tasks that wait for this one, ascending.</summary>
+    /// <summary>Returns the indexes of the tasks that depend on the task, in ascending order.</summary>
     public ReadOnlySpan<int> Of(int task) => _tasks.AsSpan(_from[task], _from[task + 1] - _from[task]);
 }

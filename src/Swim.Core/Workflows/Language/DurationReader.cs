@@ -8,8 +8,9 @@ namespace Swim.Core.Workflows;
 #endif
 
 /// <summary>
-/// The one reader for lengths of time, wherever people write one: <c>30s</c>, <c>1h 30 min</c>, <c>1.5 days</c>, <c>PT5M</c>, <c>00:05:00</c>. Each unit at most once,
-/// the largest first. Nothing with a month or a year, which have no fixed length, and no number alone: nobody can say of what. Swim.Client compiles this file too.
+/// Parses every duration that a user writes, such as <c>30s</c>, <c>1h 30 min</c>, <c>1.5 days</c>, <c>PT5M</c> or <c>00:05:00</c>. Each
+/// unit may occur once, and larger units must come first. Months and years are rejected because they have no fixed length, and a bare
+/// number is rejected because its unit is ambiguous. Swim.Client compiles this file too.
 /// </summary>
 internal static partial class DurationReader
 {
@@ -25,7 +26,7 @@ internal static partial class DurationReader
         (TimeSpan.TicksPerMillisecond, ["ms", "msec", "msecs", "millis", "millisecond", "milliseconds"]),
     ];
 
-    /// <summary>False when this is no length of time; one that is may be zero, never less.</summary>
+    /// <summary>Returns false if the text isn't a duration. A duration can be zero, but not negative.</summary>
     public static bool TryRead(string text, out TimeSpan duration)
     {
         duration = default;
@@ -53,18 +54,18 @@ internal static partial class DurationReader
         return true;
     }
 
-    // A capital M alone is a month to many.
+    // A capital M alone is rejected, because many people use it for months.
     private static long TicksOf(string name) =>
         name == "M" ? 0 : Array.Find(Units, unit => unit.Names.Contains(name, StringComparer.OrdinalIgnoreCase)).Ticks;
 
     [GeneratedRegex(@"\G(?<number>[0-9]{1,12}(\.[0-9]{1,9})?)\s*(?<unit>[A-Za-z]+)\s*", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Part();
 
-    // Months and years fit neither half.
+    // Neither the date part nor the time part accepts months or years.
     [GeneratedRegex(@"^P(?<date>([0-9.]+[WD])*)(T(?<time>([0-9.]+[HMS])+))?\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Iso8601();
 
-    // As .NET writes a TimeSpan, which takes hours above 23 for days.
+    // The format of TimeSpan. Hours are limited to 23, because TimeSpan.TryParse would read a larger number as days.
     [GeneratedRegex(@"^([0-9]{1,8}\.)?([01]?[0-9]|2[0-3]):[0-9]{2}:[0-9]{2}(\.[0-9]{1,7})?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Clock();
 }

@@ -4,16 +4,20 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>The tools that a submitter needs a grant for: programs, workers and MCP servers.</summary>
+/// <summary>
+/// Determines which grants (permissions) are needed to run a workflow. The guarded tools are those that need a grant: programs, workers'
+/// handlers and MCP servers.
+/// </summary>
 public static class GuardedTools
 {
-    /// <summary>Each of them that a run of the definition can start, once.</summary>
+    /// <summary>Returns the distinct guarded tools that a run of the definition can start.</summary>
     public static IEnumerable<string> Of(WorkflowDefinition definition) => definition.AllTasks
         .Where(static task => task.Tool == ToolCatalog.Shell || task.Need.IsForWorker).Select(static task => task.Tool).Distinct();
 
     /// <summary>
-    /// The grants that a worker lacks to return the definition. It needs none for the pools that it may serve. Any HTTP request counts as
-    /// private: its address is made at run time, and is then judged by the submitter's grants alone.
+    /// Returns the grants that a worker is missing to return this definition as a child workflow. It needs no grant for the pools that it
+    /// may serve. Every HTTP request needs the grant for private addresses, because the address is computed at run time, when only the
+    /// submitter's grants are checked.
     /// </summary>
     public static IEnumerable<string> LackedByWorker(Grants worker, WorkflowDefinition definition) => Of(definition)
         .Where(tool => tool == ToolCatalog.Shell || !worker.MayServe(WorkerTool.PoolOf(tool)))

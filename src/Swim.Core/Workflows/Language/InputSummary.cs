@@ -3,19 +3,22 @@ using System.Text.Json;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>Writes an input as the arguments of a call, such as <c>orderId: 7, locale: "de"</c>. The work does not grow with it.</summary>
+/// <summary>
+/// Summarizes a workflow's input in one short line that looks like the arguments of a call, such as <c>orderId: 7, locale: "de"</c>. Lists
+/// of workflows display this summary. Only the start of the input is read, so the cost doesn't grow with its size.
+/// </summary>
 internal static class InputSummary
 {
-    /// <summary>No summary has more characters.</summary>
+    /// <summary>The maximum number of characters in a summary.</summary>
     public const int LengthMax = 160;
 
-    // A GUID in quotes fits.
+    // This is long enough for a GUID in quotes.
     private const int ValueLengthMax = 48;
     private const int ReadBytesMax = 4_096;
     private const string More = "…";
     private const string InternalPrefix = "swim-";
 
-    /// <summary>The canonical JSON may lack its end. What is no JSON gives an empty text.</summary>
+    /// <summary>Summarizes canonical JSON, which may be truncated. Returns an empty string if the JSON is malformed.</summary>
     public static string Of(ReadOnlySpan<byte> json)
     {
         if (json is not [(byte)'{', ..]) return json.SequenceEqual("null"u8) ? "" : Cut(json, LengthMax);
@@ -32,7 +35,8 @@ internal static class InputSummary
     private static Utf8JsonReader ReaderOf(ReadOnlySpan<byte> json) =>
         new(json, isFinalBlock: false, new JsonReaderState(new JsonReaderOptions { MaxDepth = ReadBytesMax }));
 
-    // An entity's unset properties would crowd out those that identify it. Array elements stay, because their positions matter.
+    // Removes null properties, which would crowd out the properties that identify an entity. Null array elements stay, because their
+    // positions matter.
     private static ReadOnlySpan<byte> WithoutNulls(ReadOnlySpan<byte> json)
     {
         if (json.IndexOf(":null"u8) < 0) return json;
@@ -75,7 +79,7 @@ internal static class InputSummary
 
     private static StringBuilder Add(StringBuilder text, string member) => text.Append(text.Length > 0 ? ", " : "").Append(member);
 
-    // No character takes more than four bytes, so a text that is cut here is cut again below.
+    // A character takes at most four bytes, so if this shortens the text, the overload below shortens it again and appends the ellipsis.
     private static string Cut(ReadOnlySpan<byte> text, int length) =>
         Cut(Encoding.UTF8.GetString(text[..Math.Min(text.Length, 4 * (length + 1))]), length);
 

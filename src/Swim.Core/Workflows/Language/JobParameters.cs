@@ -7,14 +7,15 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// The parameters of a handler whose arguments are the input's members of the same names, as in every job and step that a client writes.
-/// The stored input is canonical JSON, so its bytes are the arguments, and no reference needs resolving.
+/// A fast path for building a handler's arguments. In every job and step that a client writes, each argument just refers to the input's
+/// member of the same name. The stored input is canonical JSON, so its bytes can then serve as the arguments, without resolving any
+/// reference.
 /// </summary>
 internal sealed class JobParameters
 {
     private static readonly JsonReaderOptions Options = new() { MaxDepth = DocumentLimits.DepthMax };
 
-    // In canonical order. Null if an argument is anything else.
+    // The arguments' names in canonical order, or null if any argument isn't such a reference.
     private readonly byte[][]? _names;
 
     public JobParameters(TaskDefinition task)
@@ -23,11 +24,12 @@ internal sealed class JobParameters
             _names = [.. task.Arguments.Select(static argument => argument.Key).Order(Utf8Order.Instance).Select(Encoding.UTF8.GetBytes)];
     }
 
+    /// <summary>True if the fast path applies to the task.</summary>
     public bool AreInputMembers => _names is { Length: > 0 };
 
     /// <summary>
-    /// Returns the input without the members that aren't arguments, such as a due time. Returns null if the input doesn't fit, in which
-    /// case the caller resolves the references instead.
+    /// Returns the input without the members that aren't arguments, such as a due time. Returns null if the input is too large, malformed
+    /// or missing an argument, in which case the caller resolves the references instead.
     /// </summary>
     public ReadOnlyMemory<byte>? ArgumentsIn(ReadOnlyMemory<byte> input)
     {
@@ -57,7 +59,8 @@ internal sealed class JobParameters
             _ => false,
         };
 
-    // Returns the number of the input's members, or null if it lacks an argument.
+    // Copies the members that are arguments into the buffer, if there is one. Returns the number of members in the input, or null if an
+    // argument is missing.
     private int? Select(ReadOnlySpan<byte> input, CanonicalBuffer? into)
     {
         var reader = new Utf8JsonReader(input, Options);

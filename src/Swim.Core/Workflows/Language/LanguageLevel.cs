@@ -1,44 +1,53 @@
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// The levels of the workflow language. A level adds what nodes of the one before cannot run: fields, tools, commands. Each member
-/// announces the highest that it understands, and a document carries the one that it needs. Design: docs/internals/network-and-upgrades.md.
+/// Defines the language levels, the version numbers that let nodes of different releases share a cluster. Each level adds fields, tools or
+/// commands that nodes of the previous level can't handle. Each member announces the highest level that it supports, and each document
+/// records the level that it needs. See docs/internals/network-and-upgrades.md.
 /// </summary>
 public static class LanguageLevel
 {
     /// <summary>
-    /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
-    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups;
-    /// 4 adds fields to messages, the terms of jobs, schedules without ticks, colons in their names, the mark of an approval, and
-    /// workflow methods;
-    /// 5 adds the features of release 0.6 that a node of release 0.5 would misread.
+    /// The highest level that this version supports. The first release counts as level 0.
+    /// <list type="bullet">
+    /// <item>Level 1 adds workers and scheduling settings.</item>
+    /// <item>Level 2 adds control flow and grants.</item>
+    /// <item>Level 3 adds compensation, retry policies, circuit breakers, adaptive limits, the central scheduler and backups.</item>
+    /// <item>Level 4 adds message fields, job options, schedules without occurrences, colons in schedule names, explicit approvals and
+    /// workflow methods.</item>
+    /// <item>Level 5 adds the features of release 0.6 that a node of release 0.5 would misread.</item>
+    /// </list>
     /// </summary>
     public const int Spoken = 5;
 
-    /// <summary>The level of the fields that answer failures.</summary>
+    /// <summary>
+    /// From this level on, a node supports the document fields for handling failures, such as compensation and retry policies.
+    /// </summary>
     internal const int OfFailures = 3;
 
-    /// <summary>From this level on, a node makes its ring with a centre, and counts votes for one.</summary>
+    /// <summary>
+    /// From this level on, a node takes the central scheduler (the centre) into account in its ring, and counts votes for one.
+    /// </summary>
     public const int OfCentre = 3;
 
     /// <summary>From this level on, a node serves backups, and obeys the pause of a restored cluster.</summary>
     internal const int OfBackups = 3;
 
-    /// <summary>From this level on, a node passes over fields at the end of a message that it does not know.</summary>
+    /// <summary>From this level on, a node skips unknown fields at the end of a message.</summary>
     internal const int SkipsFields = 3;
 
-    /// <summary>From this level on, a node understands the messages and cells that release 0.5 has added.</summary>
+    /// <summary>From this level on, a node supports the messages and cells that release 0.5 added.</summary>
     internal const int OfLongOperation = 4;
 
-    /// <summary>From this level on, a node understands schedules without ticks, and colons in the names of schedules.</summary>
+    /// <summary>From this level on, a node supports schedules without occurrences, and colons in schedule names.</summary>
     internal const int OfManualSchedules = 4;
 
     /// <summary>From this level on, a node runs workflow methods.</summary>
     internal const int OfMethods = 4;
 
-    /// <summary>From this level on, a node understands the options of jobs and schedules that release 0.6 has added.</summary>
+    /// <summary>From this level on, a node supports the options of jobs and schedules that release 0.6 added.</summary>
     internal const int OfJobControl = 5;
 
-    /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
+    /// <summary>The next level, which is used to test upgrades. Only nodes in tests and in the simulator support it.</summary>
     internal const int Trial = Spoken + 1;
 }

@@ -4,13 +4,14 @@ using System.Text.RegularExpressions;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// A moment as RFC 3339 writes it, and as milliseconds since 1970. Uses no type that knows a clock or the machine's zone.
+/// Converts between RFC 3339 timestamps and Unix milliseconds. The core must be deterministic, so this class avoids the types that can read
+/// a clock or the machine's time zone.
 /// </summary>
 internal static partial class MomentText
 {
     private static readonly DateOnly Epoch = new(1970, 1, 1);
 
-    /// <summary>In UTC.</summary>
+    /// <summary>Formats a time in UTC.</summary>
     public static string Of(long unixMs)
     {
         var (days, ms) = Math.DivRem(Math.Max(0, unixMs), TimeSpan.MillisecondsPerDay);
@@ -18,7 +19,7 @@ internal static partial class MomentText
         return string.Create(CultureInfo.InvariantCulture, $"{date:O}T{new TimeOnly(ms * TimeSpan.TicksPerMillisecond):HH:mm:ss.FFF}Z");
     }
 
-    /// <summary>As clocks show it that are so far ahead of UTC, with that offset.</summary>
+    /// <summary>Formats a time as the local time at the given offset from UTC, followed by that offset.</summary>
     public static string Of(long unixMs, int offsetMinutes)
     {
         var (hours, minutes) = Math.DivRem(Math.Abs(offsetMinutes), 60);
@@ -26,12 +27,14 @@ internal static partial class MomentText
         return string.Create(CultureInfo.InvariantCulture, $"{local}{(offsetMinutes < 0 ? '-' : '+')}{hours:00}:{minutes:00}");
     }
 
-    /// <summary>Null unless it has a date, a time and an offset.</summary>
+    /// <summary>Parses a timestamp. Returns null unless it has a date, a time and an offset.</summary>
     public static long? Read(string text)
     {
         var (parts, plain) = (Form().Match(text.Trim()).Groups, CultureInfo.InvariantCulture);
         if (!DateOnly.TryParse(parts["date"].Value, plain, out var date) || !TimeOnly.TryParse(parts["time"].Value, plain, out var time))
             return null;
+
+        // The leading zero turns a missing group into 0.
         var offset = new TimeSpan(int.Parse($"0{parts["hours"]}", plain), int.Parse($"0{parts["minutes"]}", plain), 0);
         var sinceEpoch = TimeSpan.FromDays(date.DayNumber - Epoch.DayNumber) + time.ToTimeSpan();
         return (long)(parts["sign"].Value == "-" ? sinceEpoch + offset : sinceEpoch - offset).TotalMilliseconds;

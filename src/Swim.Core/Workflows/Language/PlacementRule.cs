@@ -1,34 +1,36 @@
 namespace Swim.Core.Workflows;
 
-/// <summary>Where a task runs, of the nodes that can run it.</summary>
+/// <summary>A task's <c>placement</c> settings, which choose among the nodes that are able to run it.</summary>
 public sealed record PlacementRule
 {
-    /// <summary>Anywhere.</summary>
+    /// <summary>The settings that allow any node.</summary>
     public static readonly PlacementRule Default = new();
 
-    /// <summary>Tasks with the same key have the same home node; empty for none.</summary>
+    /// <summary>
+    /// A key that gives all tasks that share it the same preferred node, called their home. It is empty if there is none.
+    /// </summary>
     public string Affinity { get; init; } = "";
 
-    /// <summary>How far from its home it may run.</summary>
+    /// <summary>How far from its home node the task may run.</summary>
     public Locality Locality { get; init; } = Locality.Any;
 
-    /// <summary>Which of equally near slots it gets.</summary>
+    /// <summary>How to choose among slots that are equally near.</summary>
     public Strategy Strategy { get; init; }
 
-    /// <summary>Capabilities that it likes and does not need: words in ordinal order, separated by spaces.</summary>
+    /// <summary>The capabilities that the task prefers but doesn't need, in ordinal order and separated by spaces.</summary>
     public string Prefer { get; init; } = "";
 
-    /// <summary>What happens if it has no slot after <see cref="Wait"/>.</summary>
+    /// <summary>What happens if the task has no slot after <see cref="Wait"/>.</summary>
     public Fallback Fallback { get; init; }
 
-    /// <summary>How long it waits for a slot, unless the fallback is to queue.</summary>
+    /// <summary>How long the task waits for a slot, unless the fallback is to stay in the queue.</summary>
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>True where it has a home: that of its key, or else of its workflow.</summary>
+    /// <summary>True if the task has a home node. The affinity key determines that node, or the workflow does if there is no key.</summary>
     public bool HasHome => Affinity.Length > 0 || Locality != Locality.Any;
 }
 
-/// <summary>How far two nodes are apart, the nearest first.</summary>
+/// <summary>The distance between two nodes, from nearest to farthest.</summary>
 public enum Locality : byte
 {
     /// <summary>The same node.</summary>
@@ -40,39 +42,39 @@ public enum Locality : byte
     /// <summary>The same region.</summary>
     Region = 2,
 
-    /// <summary>Anywhere.</summary>
+    /// <summary>Any distance.</summary>
     Any = 3,
 }
 
-/// <summary>An order of equally near slots.</summary>
+/// <summary>The ways to choose among slots that are equally near.</summary>
 public enum Strategy : byte
 {
-    /// <summary>By a hash of the task, in proportion to the weights of the nodes.</summary>
+    /// <summary>Chooses by a hash of the task, in proportion to the nodes' weights.</summary>
     Ring = 0,
 
-    /// <summary>Where the largest part of the slots is free.</summary>
+    /// <summary>Chooses the candidate with the largest share of free slots.</summary>
     LeastBusy = 1,
 
-    /// <summary>Whose turn was longest ago.</summary>
+    /// <summary>Chooses the candidate that was used least recently.</summary>
     RoundRobin = 2,
 
-    /// <summary>By chance, in proportion to the number of slots.</summary>
+    /// <summary>Chooses at random, in proportion to the number of slots.</summary>
     Weighted = 3,
 
-    /// <summary>By chance, all alike.</summary>
+    /// <summary>Chooses at random, with equal probability.</summary>
     Random = 4,
 
-    /// <summary>Where the tool has been quicker and has failed less.</summary>
+    /// <summary>Chooses the candidate on which the tool has been faster and has failed less.</summary>
     Learned = 5,
 }
 
 /// <summary>What happens to a task that finds no slot.</summary>
 public enum Fallback : byte
 {
-    /// <summary>It waits.</summary>
+    /// <summary>The task keeps waiting.</summary>
     Queue = 0,
 
-    /// <summary>It fails.</summary>
+    /// <summary>The task fails.</summary>
     Reject = 1,
 
     /// <summary>The attempt fails, and the task's retry policy applies.</summary>

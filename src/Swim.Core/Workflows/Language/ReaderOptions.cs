@@ -6,62 +6,80 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>How strictly a <see cref="WorkflowReader"/> looks at a document.</summary>
+/// <summary>
+/// The options with which <see cref="WorkflowReader"/> validates a document. They supply what the reader can't know by itself, such as the
+/// tools that the cluster offers and the documents that were submitted with it.
+/// </summary>
 public sealed record ReaderOptions
 {
-    /// <summary>For documents that another node has accepted: what is switched off here may still be in them.</summary>
+    /// <summary>
+    /// The options for a document that another node has already accepted, and that may therefore use features that are disabled on this
+    /// node.
+    /// </summary>
     public static readonly ReaderOptions Accepted = new() { AllowShell = true, RetentionAbove = TimeSpan.Zero, IsStored = true };
 
-    /// <summary>Whether <c>shell:exec</c> may stand in a document: some node runs it. Default false.</summary>
+    /// <summary>True if a document may use <c>shell:exec</c>, because some node runs it. The default is false.</summary>
     public bool AllowShell { get; init; }
 
-    /// <summary>Whether a worker serves a tool. Asked only where it looks like a misspelt built-in one. Default none.</summary>
+    /// <summary>
+    /// Returns true if a worker serves the tool. It is called only for a name that looks like a misspelled built-in tool. By default, no
+    /// tool is served.
+    /// </summary>
     public Func<string, bool> IsServed { get; init; } = static _ => false;
 
-    /// <summary>Tools that no worker of their pool has, each with the message that refuses it. Default none.</summary>
+    /// <summary>Maps each tool that no worker in its pool offers to the message that rejects it. The default is empty.</summary>
     public IReadOnlyDictionary<string, string> UnknownTools { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>What each of the <see cref="UnknownTools"/> probably means, where its message asks for something.</summary>
+    /// <summary>Maps each of the <see cref="UnknownTools"/> to the tool that was probably meant, if its message suggests one.</summary>
     public IReadOnlyDictionary<string, string> MeantTools { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>What is wrong with the arguments of a worker's tool, given in their stored form. Default nothing.</summary>
+    /// <summary>
+    /// Returns the schema errors in the arguments of a worker's tool, which are passed in their stored form. By default, there are no
+    /// errors.
+    /// </summary>
     public Func<string, JsonObject, IReadOnlyList<SchemaFault>> SchemaFaults { get; init; } = static (_, _) => [];
 
-    /// <summary>The document that <c>run</c> names, by its path from the submitted one; null where there is none. Default none.</summary>
+    /// <summary>
+    /// Returns the document that a <c>run</c> field refers to, given its path relative to the submitted document, or null if there is none.
+    /// By default, there are no such documents.
+    /// </summary>
     public Func<string, DocumentReading?> Documents { get; init; } = static _ => null;
 
     /// <summary>
-    /// True for the form that is stored: references in it are as every version reads them, and whatever else looks like one is text. Fields
-    /// that are not known here are passed over: the level says that they can be. Default false.
+    /// True to read the stored form of a document instead of the submitted form. Only the reference syntax that every version reads is then
+    /// recognized, and anything else is literal text. Unknown fields are ignored, because the document's language level guarantees that
+    /// this is safe. The default is false.
     /// </summary>
     public bool IsStored { get; init; }
 
-    /// <summary>True for the call of a workflow method, in which a whole workflow may have an undo.</summary>
+    /// <summary>
+    /// True if the document is a call made by a workflow method, in which a whole child workflow may have a compensation.
+    /// </summary>
     internal bool IsStep { get; init; }
 
     /// <summary>
-    /// The highest level that is read. Only tests and the simulator have another than <see cref="LanguageLevel.Spoken"/>.
+    /// The highest language level to accept. Only tests and the simulator use a value other than <see cref="LanguageLevel.Spoken"/>.
     /// </summary>
     internal int Level { get; init; } = LanguageLevel.Spoken;
 
-    /// <summary>What <c>$INPUT</c> will stand for, so that a path it does not have is found at once; null where that is not known.</summary>
+    /// <summary>The value of <c>$INPUT</c>, so that a missing path is reported immediately. It is null if the input isn't known.</summary>
     public RunInput? Input { get; init; }
 
     /// <summary>
-    /// What a workflow's <c>retention</c> must be longer than: twice the grace of the cluster that is to run it. Zero for documents that
-    /// were accepted. Default 48 h.
+    /// The value that a workflow's <c>retention</c> must exceed, which is twice the cluster's grace period. It is zero for documents that
+    /// were already accepted. The default is 48 hours.
     /// </summary>
     public TimeSpan RetentionAbove { get; init; } = 2 * new ForgettingOptions().Grace;
 
-    /// <summary>Errors after which reading stops. Default 20; at least 1.</summary>
+    /// <summary>The number of errors after which reading stops. It must be at least 1, and the default is 20.</summary>
     public int ErrorsMax { get; init; } = 20;
 }
 
-/// <summary>The input of one run.</summary>
-/// <param name="IsGiven">False where the submission came without one.</param>
-/// <param name="Value">The value; null may also be a JSON null that was given.</param>
+/// <summary>The input of one run, against which the reader checks references to <c>$INPUT</c>.</summary>
+/// <param name="IsGiven">False if the submission has no input.</param>
+/// <param name="Value">The input. If <c>IsGiven</c> is true, null stands for a JSON null.</param>
 public sealed record RunInput(bool IsGiven, JsonNode? Value)
 {
-    /// <summary>Keeps what a reading asks of it; null for nobody.</summary>
+    /// <summary>Records which parts of the input the reader examines, or is null if no record is needed.</summary>
     public Reading.InputQuestions? Questions { get; init; }
 }

@@ -2,27 +2,33 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>Retries of a task after a failure its tool reported, or a timeout. Lost attempts do not count.</summary>
-/// <param name="MaxAttempts">Failures after which the task is FAILED; 1 (the default) means no retry, 0 leaves it to the handler.</param>
-/// <param name="Backoff">Wait before the first retry.</param>
-/// <param name="MaxBackoff">The wait exceeds this only where a handler asks for more.</param>
+/// <summary>
+/// Specifies how a task is retried after its tool reports a failure or an attempt times out. Attempts that are lost, for example in a
+/// crash, don't count.
+/// </summary>
+/// <param name="MaxAttempts">
+/// The number of failures after which the task fails. The default of 1 means no retry, and 0 uses the handler's own setting.
+/// </param>
+/// <param name="Backoff">The delay before the first retry.</param>
+/// <param name="MaxBackoff">The longest retry delay, unless a handler requests a longer one.</param>
 public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan MaxBackoff)
 {
-    /// <summary>How the wait grows.</summary>
+    /// <summary>How the delay grows with each retry.</summary>
     public BackoffGrowth Growth { get; init; }
 
-    /// <summary>Each wait is shorter by up to so many in a hundred.</summary>
+    /// <summary>The largest percentage by which each delay is shortened.</summary>
     public int JitterPercent { get; init; }
 
-    /// <summary>The error codes that are not retried: in upper case and ordinal order, one in each line.</summary>
+    /// <summary>The error codes that aren't retried. They are uppercase, in ordinal order, and separated by line breaks.</summary>
     public string FinalCodes { get; init; } = "";
 
-    /// <summary>True where a failure with that code ends the task.</summary>
+    /// <summary>Returns true if a failure with this code fails the task without a retry.</summary>
     public bool IsFinal(string code) => FinalCodes.Length > 0 && FinalCodes.Split('\n').Contains(code, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
-    /// How long to wait after so many failures. What the tool was told goes before the policy's own wait, but never over its longest.
-    /// The jitter is a hash of <paramref name="key"/> and the failures, so every planner finds the same.
+    /// Returns the retry delay after the given number of failures. If <c>retryAfterMs</c>, a delay that the tool was asked to observe, is
+    /// longer than the policy's own delay, it applies instead, up to <c>MaxBackoff</c>. The jitter is a hash of <paramref name="key"/> and
+    /// the number of failures, so every planner computes the same delay.
     /// </summary>
     public TimeSpan WaitAfter(int failures, long retryAfterMs, ulong key = 0)
     {
@@ -42,15 +48,15 @@ public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan Max
     }
 }
 
-/// <summary>How the wait between attempts grows.</summary>
+/// <summary>How the delay between attempts grows.</summary>
 public enum BackoffGrowth
 {
-    /// <summary>It doubles.</summary>
+    /// <summary>The delay doubles with each retry.</summary>
     Exponential,
 
-    /// <summary>By the first wait.</summary>
+    /// <summary>The delay grows by the initial delay with each retry.</summary>
     Linear,
 
-    /// <summary>Not at all.</summary>
+    /// <summary>The delay stays the same.</summary>
     Fixed,
 }

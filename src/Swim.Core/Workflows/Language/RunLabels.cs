@@ -5,16 +5,19 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>The labels of a workflow, each as <c>name=value</c>, in ordinal order.</summary>
+/// <summary>
+/// Validates and converts a workflow's labels, the names and values by which users search for it. A definition stores them as a list of
+/// <c>name=value</c> strings in ordinal order.
+/// </summary>
 public static class RunLabels
 {
-    /// <summary>Labels of a workflow.</summary>
+    /// <summary>The maximum number of labels of a workflow.</summary>
     public const int CountMax = 32;
 
-    // A list has 1,000 workflows with their labels in one answer.
+    // The size limit for all labels together. It is small because one reply can list 1,000 workflows with their labels.
     internal const int BytesMax = 2_048;
 
-    /// <summary>What is wrong with a set of labels; null for nothing.</summary>
+    /// <summary>Validates a set of labels. Returns an error message, or null if they are valid.</summary>
     public static string? FaultOf(IReadOnlyDictionary<string, string> labels) => FaultIn(labels.ToArray());
 
     /// <inheritdoc cref="FaultOf"/>
@@ -33,7 +36,9 @@ public static class RunLabels
         return null;
     }
 
-    /// <summary>The definition with these labels in place of its own.</summary>
+    /// <summary>
+    /// Returns the definition with these labels instead of its own. If there are no labels, the definition is returned unchanged.
+    /// </summary>
     public static WorkflowDefinition Put(WorkflowDefinition definition, IReadOnlyDictionary<string, string> labels) => labels.Count == 0
         ? definition
         : definition with
@@ -42,7 +47,7 @@ public static class RunLabels
             Level = Math.Max(definition.Level, TaskFlow.Level),
         };
 
-    /// <summary>By name.</summary>
+    /// <summary>Converts <c>name=value</c> strings to a dictionary.</summary>
     public static Dictionary<string, string> ToMap(IEnumerable<string> labels)
     {
         var map = new Dictionary<string, string>();
@@ -62,7 +67,7 @@ public static class RunLabels
     internal static JsonObject? ToJson(IReadOnlyList<string> labels) =>
         labels.Count == 0 ? null : new(ToMap(labels).Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
 
-    /// <summary>True where a label can have that name.</summary>
+    /// <summary>Returns true if the string is a valid label name.</summary>
     public static bool IsName(string name) => IsLabel(name, "");
 
     internal static bool IsLabel(ReadOnlySpan<char> name, ReadOnlySpan<char> value)

@@ -4,17 +4,17 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// The time zone of a schedule, and how far its clocks were ahead of UTC at the tick of a run. It is stored with the run, so neither
-/// another owner's rules nor a later change of the schedule alter it.
+/// The time zone of a scheduled run, and the zone's offset from UTC at the scheduled time. It is stored with the run, so that neither
+/// another owner's time zone rules nor a later change to the schedule can alter it.
 /// </summary>
 public sealed record RunZone(string Name, int OffsetMinutes)
 {
-    /// <summary>The language level from which runs have it.</summary>
+    /// <summary>The language level from which runs have a time zone.</summary>
     public const int Level = 3;
 
     private const int OffsetMinutesMax = 24 * 60;
 
-    /// <summary>That of a workflow without a schedule.</summary>
+    /// <summary>The zone of a workflow that no schedule has started.</summary>
     internal static readonly RunZone Utc = new("UTC", 0);
 
     internal static RunZone Read(ref MessagePackReader reader)

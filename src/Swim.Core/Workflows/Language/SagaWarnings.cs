@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>What is allowed in a workflow with <c>compensate</c>, and probably does not do what its author thinks.</summary>
+/// <summary>
+/// Finds constructs in a workflow with <c>compensate</c> that are valid, but probably don't do what the author intended.
+/// <c>WorkflowWarnings</c> includes these warnings with its own.
+/// </summary>
 internal static class SagaWarnings
 {
     public static IEnumerable<string> Of(WorkflowDefinition around, TaskDefinition task)

@@ -6,13 +6,16 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Workflows;
 #endif
 
-/// <summary>The syntax of schedule names, and of special cron expressions. Swim.Client compiles this file too.</summary>
+/// <summary>
+/// Defines the syntax of schedule names, and of the special cron expressions: <c>@never</c> and dialect prefixes. Swim.Client compiles this
+/// file too.
+/// </summary>
 internal static class ScheduleSyntax
 {
     /// <summary>The cron expression of a schedule that runs only when it is triggered.</summary>
     public const string Never = "@never";
 
-    /// <summary>What a name is made of, to end a message with.</summary>
+    /// <summary>Describes a valid name, for the end of an error message.</summary>
     public const string NameRule = "1 to 64 letters, digits, '_', '-', '.' and ':'";
 
     public const string Hangfire = "hangfire";
@@ -24,8 +27,8 @@ internal static class ScheduleSyntax
     public static bool IsNever(string cron) => cron.Equals(Never, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Splits <c>quartz: 0 0 9 ? * 2</c> into its dialect and the rest. The default dialect is empty. It is a prefix, rather than a field
-    /// of its own, so that an older node rejects the expression instead of misreading it.
+    /// Splits <c>quartz: 0 0 9 ? * 2</c> into its dialect and its expression. The default dialect is an empty string. The dialect is a
+    /// prefix, rather than a separate field, so that an older node rejects the expression instead of misreading it.
     /// </summary>
     public static (string Dialect, string Expression) Split(string cron) =>
         cron.Split(':', 2, StringSplitOptions.TrimEntries) is [var prefix, var rest] && DialectNamed(prefix) is { } dialect
@@ -36,7 +39,7 @@ internal static class ScheduleSyntax
     public static string InDialect(string dialect, string cron) =>
         dialect.Length == 0 || Split(cron).Dialect == dialect ? cron : $"{dialect}: {cron}";
 
-    /// <summary>Returns the dialect with this name in any letter case, or null.</summary>
+    /// <summary>Returns the dialect with this name, ignoring case, or null.</summary>
     public static string? DialectNamed(string name) =>
         Array.Find([Hangfire, Quartz], dialect => dialect.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

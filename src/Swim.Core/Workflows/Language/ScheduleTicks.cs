@@ -1,27 +1,28 @@
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// The ticks of a schedule, in milliseconds since 1970. They are whole seconds and always rise, whatever the host's time library says.
-/// Every loop over ticks relies on that.
+/// Enumerates the occurrences (ticks) of a schedule, in Unix milliseconds. It wraps the host's time library, and guarantees that
+/// occurrences are whole seconds and strictly increasing. Every loop over occurrences relies on that, so a bug in the library can't make
+/// such a loop endless.
 /// </summary>
-/// <param name="next">The ticks as the host has them.</param>
+/// <param name="next">The host's function that computes the next occurrence.</param>
 public sealed class ScheduleTicks(Timetable next)
 {
     private const long SecondMs = 1_000;
 
-    // The beginning of the year 9999. Later times cannot be written as text.
+    // The start of the year 9999. Later times can't be formatted as text.
     private const long EndMs = 253_370_764_800_000;
 
-    // Doubling from a second, this reaches three days ahead. No change of clocks is that long.
+    // The search distance doubles from one second, so this many tries reach three days ahead. No clock change is that long.
     private const int TriesMax = 20;
 
-    /// <summary>The name of its time zone, as the host spells it.</summary>
+    /// <summary>The name of the schedule's time zone, as the host spells it.</summary>
     public string Zone { get; init; } = "UTC";
 
-    /// <summary>How many minutes the clocks of that zone are ahead of UTC at a time.</summary>
+    /// <summary>Returns the time zone's offset from UTC at a given time, in minutes.</summary>
     public Func<long, int> OffsetMinutesAt { get; init; } = static _ => 0;
 
-    /// <summary>The first tick after a time; null where none follows.</summary>
+    /// <summary>Returns the first occurrence after the given time, or null if there is none.</summary>
     public long? Next(long afterMs)
     {
         if (afterMs >= EndMs) return null;
@@ -31,14 +32,14 @@ public sealed class ScheduleTicks(Timetable next)
             if (next(afterMs + aheadMs) is not { } tick || tick >= EndMs) return null;
             if (tick > afterMs) return (tick + SecondMs - 1) / SecondMs * SecondMs;
 
-            // The host stands still or goes back here, so it is asked from further on. That keeps the schedule alive.
+            // The host returned a time that isn't later. Ask again from further ahead, so that the schedule doesn't stop.
             aheadMs = Math.Max(SecondMs, 2 * aheadMs);
         }
 
         return null;
     }
 
-    /// <summary>All ticks after a time.</summary>
+    /// <summary>Enumerates all occurrences after the given time.</summary>
     public IEnumerable<long> After(long afterMs)
     {
         for (var tick = Next(afterMs); tick is { } ms; tick = Next(ms)) yield return ms;

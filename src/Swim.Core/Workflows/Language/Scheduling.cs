@@ -2,90 +2,95 @@ using System.Globalization;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>When and where a task gets its slot. Keys are as written: they may hold references.</summary>
+/// <summary>
+/// A task's scheduling settings, which determine when and where it gets a slot (the capacity to run one task). Keys are stored as written,
+/// so they may contain unresolved references.
+/// </summary>
 public sealed record Scheduling
 {
-    /// <summary>The language level that has all of this.</summary>
+    /// <summary>The language level that introduced scheduling settings.</summary>
     public const int Level = 1;
 
-    /// <summary>Of a task that says nothing.</summary>
+    /// <summary>The settings of a task that specifies none.</summary>
     public static readonly Scheduling Default = new();
 
-    /// <summary>The priority that it was given.</summary>
+    /// <summary>The task's configured priority.</summary>
     public Priority Priority { get; init; } = Priority.Normal;
 
-    /// <summary>True: a task of a higher priority may stop it and take its slot.</summary>
+    /// <summary>True if a task with a higher priority may stop this task and take its slot.</summary>
     public bool IsPreemptible { get; init; }
 
-    /// <summary>With whom it shares its turns.</summary>
+    /// <summary>The fairness key and weight, which determine the task's share of the slots.</summary>
     public Fairness Fairness { get; init; } = Fairness.Default;
 
-    /// <summary>Where it runs.</summary>
+    /// <summary>The rules for choosing the node that runs the task.</summary>
     public PlacementRule Placement { get; init; } = PlacementRule.Default;
 
-    /// <summary>Its concurrency keys and rates.</summary>
+    /// <summary>The task's concurrency limits and rate limits.</summary>
     public IReadOnlyList<Limit> Limits { get; init; } = [];
 
-    /// <summary>Null for none.</summary>
+    /// <summary>The task's circuit breaker, or null if it has none.</summary>
     public BreakerRule? Breaker { get; init; }
 }
 
-/// <summary>How urgent a task is. The lower number goes first.</summary>
+/// <summary>The urgency of a task. Lower values run first.</summary>
 public enum Priority : byte
 {
-    /// <summary>No task rises to this by waiting.</summary>
+    /// <summary>The highest priority. A task never reaches it by waiting.</summary>
     Critical = 0,
 
-    /// <summary>The highest that a task reaches by waiting.</summary>
+    /// <summary>The highest priority that a task can reach by waiting.</summary>
     High = 1,
 
-    /// <summary>The default.</summary>
+    /// <summary>The default priority.</summary>
     Normal = 2,
 
-    /// <summary>After the default.</summary>
+    /// <summary>Runs after tasks with the default priority.</summary>
     Low = 3,
 
-    /// <summary>After all others.</summary>
+    /// <summary>Runs after all other tasks.</summary>
     Background = 4,
 }
 
-/// <summary>Within a priority, keys take turns in proportion to their weights.</summary>
+/// <summary>A task's fairness key and weight. Within one priority, the keys take turns in proportion to their weights.</summary>
 public sealed record Fairness(string Key, int Weight = 1)
 {
-    /// <summary>The highest weight.</summary>
+    /// <summary>The maximum weight.</summary>
     public const int WeightMax = 1_000;
 
-    /// <summary>All tasks without a key share one.</summary>
+    /// <summary>The key that all tasks without their own key share.</summary>
     public static readonly Fairness Default = new("");
 }
 
-/// <summary>A limit for all tasks of a namespace that name its key.</summary>
-/// <param name="Key">Its name.</param>
-/// <param name="Max">How many attempts may run at once, or start within the period.</param>
-/// <param name="Period">Zero for a concurrency key.</param>
-/// <param name="OnLimit">What happens to one more.</param>
+/// <summary>A concurrency limit or rate limit, which applies to all tasks in a namespace that use its key.</summary>
+/// <param name="Key">The name of the limit.</param>
+/// <param name="Max">The number of attempts that may run at once or, for a rate limit, start within the period.</param>
+/// <param name="Period">The period of a rate limit, or zero for a concurrency limit.</param>
+/// <param name="OnLimit">What happens to a task that would exceed the limit.</param>
 public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit)
 {
-    /// <summary>The highest <see cref="Max"/>.</summary>
+    /// <summary>The maximum value of <see cref="Max"/>.</summary>
     public const int CountMax = 100_000;
 
-    /// <summary>The longest <see cref="Period"/>.</summary>
+    /// <summary>The maximum value of <see cref="Period"/>.</summary>
     public static readonly TimeSpan PeriodMax = TimeSpan.FromDays(1);
 
-    /// <summary>True where its owner learns a limit between 1 and <see cref="Max"/>.</summary>
+    /// <summary>True if the limit adapts to failures, between 1 and <see cref="Max"/>.</summary>
     public bool IsAdaptive { get; init; }
 
-    /// <summary>True where it counts starts.</summary>
+    /// <summary>True for a rate limit, which counts the attempts that start.</summary>
     public bool IsRate => Period > TimeSpan.Zero;
 
-    /// <summary>The rate as documents write it.</summary>
+    /// <summary>The rate in the syntax of a document, such as <c>5/10s</c>.</summary>
     public string Rate => $"{Max}/{DurationText.Of(Period)}";
 
-    /// <summary>What messages call it.</summary>
+    /// <summary>Returns a description of the limit for messages.</summary>
     public string Describe() =>
         IsRate ? $"the rate '{Key}' ({Rate})" : $"the concurrency key '{Key}' ({(IsAdaptive ? "adaptive, " : "")}max {Max})";
 
-    /// <summary>Reads <c>100/min</c>, <c>5/10s</c> or <c>3 per hour</c>; null for anything else.</summary>
+    /// <summary>
+    /// Parses a rate such as <c>100/min</c>, <c>5/10s</c> or <c>3 per hour</c>. Returns null if the text isn't a valid rate.
+    /// </summary>
     public static Limit? OfRate(string key, string text) =>
         text.Split(["/", " per "], StringSplitOptions.TrimEntries) is [var count, [var first, ..] time]
         && int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var max) && max is > 0 and <= CountMax
@@ -95,15 +100,15 @@ public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit
             : null;
 }
 
-/// <summary>What happens when a task finds its limit reached.</summary>
+/// <summary>What happens to a task if its limit has been reached.</summary>
 public enum OnLimit : byte
 {
-    /// <summary>It waits.</summary>
+    /// <summary>The task waits.</summary>
     Queue = 0,
 
     /// <summary>The task of the oldest workflow is cancelled.</summary>
     CancelRunning = 1,
 
-    /// <summary>It is cancelled.</summary>
+    /// <summary>The new task is cancelled.</summary>
     CancelNew = 2,
 }

@@ -8,35 +8,43 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// A pointer into another task's output, <c>$OUTPUT[task].name[0]["odd name"]</c>, or into the run's input, <c>$INPUT.name</c>. A step of digits also indexes a
-/// list (<c>.items.0</c>). Two forms: in what is stored, which every version reads, a plain name is made of ASCII letters, digits, <c>_</c> and <c>-</c>, and any
-/// other stands in brackets and double quotes; a document that is submitted may also have letters of any script in a plain name, and single quotes.
+/// A reference in a document to another task's output, such as <c>$OUTPUT[task].name[0]["odd name"]</c>, or to the run's input, such as
+/// <c>$INPUT.name</c>. A step that consists of digits also indexes a list, as in <c>.items.0</c>.
+/// <para>References have two syntaxes. In the stored syntax, which every version reads, a name after a dot consists of ASCII letters,
+/// digits, <c>_</c> and <c>-</c>, and any other name is in brackets and double quotes. The submitted syntax also allows letters of any
+/// script after a dot, and single quotes.</para>
 /// </summary>
-/// <param name="Task">Id of the task; empty for the input.</param>
-/// <param name="Steps">From the value's root inwards; a list's index is written in decimal.</param>
+/// <param name="Task">
+/// The task's ID, or an empty string for the input. For a variable, secret or expression, it is a prefix character followed by the name or
+/// the expression.
+/// </param>
+/// <param name="Steps">The path from the root of the value. A list index is a decimal number.</param>
 public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
 {
-    /// <summary>What begins a reference to an output.</summary>
+    /// <summary>The start of a reference to an output.</summary>
     public const string OutputMarker = "$OUTPUT[";
 
-    /// <summary>What a reference to the input is or begins with; as a part of a longer word it is text.</summary>
+    /// <summary>The start of a reference to the input. If it is part of a longer word, it is literal text.</summary>
     public const string InputMarker = "$INPUT";
 
     private const int StepsMax = 64;
 
-    // Longer ones stand behind a dot, as names.
+    // A longer number is written after a dot, like a name.
     private const int IndexDigitsMax = 9;
 
-    /// <summary>True for a pointer into the run's input.</summary>
+    /// <summary>True if this refers to the run's input.</summary>
     public bool IsInput => Task.Length == 0;
 
-    /// <summary>True for one of the <see cref="Variables"/>.</summary>
+    /// <summary>True if this refers to a variable, secret or expression, as encoded by <see cref="Variables"/>.</summary>
     internal bool IsExtended => IsSigned(Task);
 
-    /// <summary>False where what follows it is always text.</summary>
+    /// <summary>False if no path can follow the reference, so that the following characters are always literal text.</summary>
     internal bool TakesPath => TakesPathAfter(Task);
 
-    /// <summary>True when a reference, well formed or not, begins with the first character of <paramref name="text"/>; gives the characters of its marker.</summary>
+    /// <summary>
+    /// Returns true if <paramref name="text"/> starts with a reference, even a malformed one. <c>markerLength</c> is then the length of
+    /// <c>OutputMarker</c> or <c>InputMarker</c>.
+    /// </summary>
     public static bool Begins(ReadOnlySpan<char> text, out int markerLength)
     {
         if (text.StartsWith(OutputMarker, StringComparison.Ordinal)) markerLength = OutputMarker.Length;
@@ -46,9 +54,9 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     }
 
     /// <summary>
-    /// Reads the reference that starts at <paramref name="text"/>'s first character, as far as it goes.
-    /// On success <paramref name="length"/> characters belong to it; else <paramref name="fault"/> says what is wrong.
-    /// With <paramref name="asSubmitted"/> in the form that documents may have, else in the stored one.
+    /// Parses the longest reference at the start of <paramref name="text"/>. On success, <paramref name="length"/> is its number of
+    /// characters. On an error, the result is null, and <paramref name="fault"/> describes the error. <paramref name="asSubmitted"/>
+    /// selects the submitted syntax instead of the stored syntax.
     /// </summary>
     public static ValueReference? Parse(ReadOnlySpan<char> text, out int length, out string fault, bool asSubmitted = false)
     {
@@ -79,7 +87,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         return new ValueReference(task, steps);
     }
 
-    /// <summary>Follows the path; false when a step is not there.</summary>
+    /// <summary>Follows the path from a root value. Returns false if a step doesn't exist.</summary>
     public bool TryFollow(JsonNode? root, out JsonNode? found)
     {
         found = root;
@@ -92,10 +100,10 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         return true;
     }
 
-    /// <summary>The reference in the form that is stored.</summary>
+    /// <summary>Formats the reference in the stored syntax.</summary>
     public override string ToString() => Write(anyScript: false);
 
-    /// <summary>The reference as people write it, for messages: cut where it is too long to show.</summary>
+    /// <summary>Formats the reference as users write it, for messages. A long reference is truncated.</summary>
     public string ToShown() => DocumentPath.Shorten(Write(anyScript: true));
 
     internal string Write(bool anyScript) =>
@@ -115,7 +123,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     internal static bool TryIndex(string step, int count, out int index) =>
         int.TryParse(step, NumberStyles.None, CultureInfo.InvariantCulture, out index) && index < count;
 
-    // "see $OUTPUT[t1]." ends a sentence; "$OUTPUT[t1]..a" is a mistake.
+    // The period in "see $OUTPUT[t1]." ends a sentence, but "$OUTPUT[t1]..a" is an error.
     private static bool EndsSentence(ReadOnlySpan<char> rest) => rest.IsEmpty || char.IsWhiteSpace(rest[0]);
 
     private static string? ReadName(ReadOnlySpan<char> text, ref int at, bool anyScript)
@@ -134,7 +142,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         if (quoted) close++;
         var step = quoted ? rest[1..close] : rest[..close];
         if (!quoted && (step.Length is 0 or > IndexDigitsMax || step.ContainsAnyExceptInRange('0', '9'))) return null;
-        // What is stored could not hold it.
+        // The stored syntax has no way to write such a name.
         if (quoted && step.Contains("\"]", StringComparison.Ordinal)) return null;
         at += close + (quoted ? 2 : 1);
         return step.ToString();
@@ -154,7 +162,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         return length;
     }
 
-    // Letters with their marks and digits, and the joiners that Persian and Indic words are written with.
+    // Accepts letters, digits, combining marks, and the joiners that are used within Persian and Indic words.
     private static bool IsOfWord(Rune rune) => Rune.IsLetterOrDigit(rune) || rune.Value is 0x200C or 0x200D
         || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark or UnicodeCategory.LetterNumber;
 

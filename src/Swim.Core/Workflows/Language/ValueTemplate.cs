@@ -6,9 +6,10 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// A string of a document seen as text with <see cref="ValueReference"/>s in it. A string that is one reference and nothing else
-/// stands for the value itself, with its JSON type; anywhere else a reference is put into the text: strings as they are,
-/// other values as canonical JSON. <c>$$OUTPUT[</c> stands for the text <c>$OUTPUT[</c>, <c>$$INPUT</c> for <c>$INPUT</c>.
+/// A string from a document, parsed into literal text and <see cref="ValueReference"/> parts. If the string consists of a single reference,
+/// it stands for the referenced value with its JSON type. Otherwise, each value is inserted into the text: a string unchanged, and any
+/// other value as canonical JSON. A doubled dollar sign is an escape, so <c>$$OUTPUT[</c> and <c>$$INPUT</c> produce the text
+/// <c>$OUTPUT[</c> and <c>$INPUT</c>.
 /// </summary>
 public sealed class ValueTemplate
 {
@@ -18,20 +19,23 @@ public sealed class ValueTemplate
     {
     }
 
-    /// <summary>Text and references, in order; a part is one of them.</summary>
+    /// <summary>The parts, in order. Each part is either literal text or a reference.</summary>
     public IReadOnlyList<(string Literal, ValueReference? Reference)> Parts => _parts;
 
-    /// <summary>The references in it, in order.</summary>
+    /// <summary>The references, in order.</summary>
     public IEnumerable<ValueReference> References => _parts.Select(part => part.Reference).OfType<ValueReference>();
 
-    /// <summary>The reference that the whole string is; null when it is text.</summary>
+    /// <summary>The reference, if the string consists of nothing else. It is null otherwise.</summary>
     public ValueReference? Whole => _parts is [(_, { } only)] ? only : null;
 
-    /// <summary>True when <paramref name="text"/> holds a reference or an escape, well formed or not; the quick way past all others.</summary>
+    /// <summary>
+    /// Returns true if <paramref name="text"/> may contain a reference or an escape, even a malformed one. This is a quick way to skip
+    /// plain strings.
+    /// </summary>
     public static bool IsIn(string text) =>
         text.Contains(ValueReference.OutputMarker, StringComparison.Ordinal) || text.Contains(ValueReference.InputMarker, StringComparison.Ordinal);
 
-    /// <summary>Reads the string; null with what is wrong in <paramref name="fault"/> when a reference is malformed.</summary>
+    /// <summary>Parses a string. If a reference is malformed, returns null and describes the error in <paramref name="fault"/>.</summary>
     public static ValueTemplate? Parse(string text, out string fault)
     {
         fault = "";
@@ -58,12 +62,14 @@ public sealed class ValueTemplate
             }
         }
         template.AddLiteral(literal);
+
+        // A single reference followed only by a dot is probably an unfinished path, rather than a sentence.
         if (template._parts is not [(_, { TakesPath: true }), (".", null)]) return template;
         fault = "the path ends in a dot";
         return null;
     }
 
-    /// <summary>Every well-formed reference in the strings of <paramref name="value"/>.</summary>
+    /// <summary>Returns every well-formed reference in the strings of <paramref name="value"/>.</summary>
     public static IEnumerable<ValueReference> ReferencesIn(JsonNode? value) => value switch
     {
         JsonObject members => members.SelectMany(member => ReferencesIn(member.Value)),
@@ -73,7 +79,7 @@ public sealed class ValueTemplate
         _ => [],
     };
 
-    /// <summary>The text with every reference replaced by what <paramref name="valueOf"/> gives for it.</summary>
+    /// <summary>Returns the text with each reference replaced by the value that <paramref name="valueOf"/> returns for it.</summary>
     public string Fill(Func<ValueReference, JsonNode?> valueOf)
     {
         var filled = new StringBuilder();
@@ -81,12 +87,12 @@ public sealed class ValueTemplate
         return filled.ToString();
     }
 
-    /// <summary>A stored string with its references as people write them.</summary>
+    /// <summary>Converts the references in a stored string to the syntax that users write.</summary>
     public static string ToShown(string text) => IsIn(text) && Parse(text, out _) is { } template
         ? template.Fill(static reference => reference.Write(anyScript: true))
         : text;
 
-    /// <summary>How a value reads inside a text: a string as it is, anything else as canonical JSON.</summary>
+    /// <summary>Returns the text to insert for a value: a string unchanged, and any other value as canonical JSON.</summary>
     internal static string TextOf(JsonNode? value) =>
         value?.GetValueKind() == JsonValueKind.String ? value.GetValue<string>() : CanonicalJson.ToText(value);
 

@@ -3,12 +3,15 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>The values of a definition's waits that are made of the input alone. It is thread-safe.</summary>
+/// <summary>
+/// Checks the arguments of a definition's waits that depend only on the workflow's input, such as a delay of <c>$INPUT.due</c>. A
+/// submission can then warn about a wait that will fail later. An instance can be reused for many inputs, and is thread-safe.
+/// </summary>
 internal sealed class WaitInputs(WorkflowDefinition definition)
 {
     private readonly WaitValue[] _values = [.. ValuesIn(definition)];
 
-    /// <summary>Says which of the waits will fail with this input.</summary>
+    /// <summary>Returns a warning for each wait that will fail with this input.</summary>
     public IEnumerable<string> FaultsWith(ReadOnlyMemory<byte> input) => _values.Length == 0 ? [] : Check(input);
 
     private IEnumerable<string> Check(ReadOnlyMemory<byte> input)
@@ -22,6 +25,7 @@ internal sealed class WaitInputs(WorkflowDefinition definition)
     }
 
     private static IEnumerable<WaitValue> ValuesIn(WorkflowDefinition definition) => definition.Tasks.SelectMany(static task =>
+        // A document that is run as a child has its own input, so its waits are left out.
         task.Flow.Body is { Group.Kind: not GroupKind.Run } body ? ValuesIn(body) : task.Tool == ControlTools.Wait ? ValuesIn(task) : []);
 
     private static IEnumerable<WaitValue> ValuesIn(TaskDefinition wait) =>
@@ -30,6 +34,9 @@ internal sealed class WaitInputs(WorkflowDefinition definition)
         where references.Length > 0 && references.All(static one => one.IsInput)
         select new WaitValue(wait.Id, argument.Key, references, ValueTemplate.Parse(ValueTemplate.TextOf(argument.Value), out _));
 
+    /// <summary>
+    /// Returns the argument with the input's values inserted, or null if one of them is missing or isn't a string, number or Boolean.
+    /// </summary>
     private static string? Fill(WaitValue value, DocumentNode input)
     {
         foreach (var reference in value.References)

@@ -3,14 +3,20 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>Finds waits that will not wait as their author means.</summary>
+/// <summary>
+/// Finds waits in a valid workflow that probably won't behave as the author intended, so that validation can warn about them.
+/// </summary>
 internal static class WaitWarnings
 {
-    // A pass follows one event for each bit of a number. With a bound on the passes, the work stays linear in the document.
+    // Each pass tracks 64 events, one for each bit of a mask. The number of passes is limited, so that the work is linear in the size of
+    // the document.
     private const int EventsOfPass = 64;
     private const int PassesMax = 8;
 
-    /// <summary>An event is kept and meets every wait of its name. So the second of two waits in a row asks nobody.</summary>
+    /// <summary>
+    /// Warns about consecutive waits for the same event. An event is stored and completes every wait for its name, so the second wait would
+    /// finish immediately.
+    /// </summary>
     public static IEnumerable<string> InARow(WorkflowDefinition definition)
     {
         var waits = WaitsIn(definition, definition, isInTurn: false).ToList();
@@ -24,13 +30,18 @@ internal static class WaitWarnings
             .Concat(inLoops);
     }
 
-    /// <summary>The values of a wait are checked when it begins, which may be days after the input was accepted.</summary>
+    /// <summary>
+    /// Warns about wait arguments that will be invalid with this input. Otherwise the error would appear only when the wait starts, which
+    /// may be days after the submission.
+    /// </summary>
     public static IEnumerable<string> OfInput(WorkflowDefinition definition, ReadOnlyMemory<byte> input) =>
         input.IsEmpty ? [] : new WaitInputs(definition).FaultsWith(input);
 
     private static string Shown(TaskDefinition wait) =>
         DocumentPath.Shorten(ValueTemplate.ToShown(ValueTemplate.TextOf(wait.Arguments["event"])));
 
+    // Returns all waits for events. IsSequential is true for a wait that uses the same event in every element of a loop that runs one
+    // element at a time.
     private static IEnumerable<(TaskDefinition Task, EventName Event, bool IsInTurn)> WaitsIn(
         WorkflowDefinition definition, WorkflowDefinition scope, bool isInTurn)
     {
@@ -44,10 +55,13 @@ internal static class WaitWarnings
         }
     }
 
-    // A document that is run has an input of its own, which may be the element.
+    // A document that is run as a child has its own input, which may be the loop's element.
     private static bool IsAlikeInLoop(TaskDefinition wait, WorkflowDefinition scope) =>
         ValueTemplate.ReferencesIn(wait.Arguments["event"]).All(reference => reference.IsInput && scope.Group?.Kind != GroupKind.Run);
 
+    /// <summary>
+    /// Returns the definition that determines what references in the body mean. Loops and child documents start a new scope.
+    /// </summary>
     private static WorkflowDefinition ScopeOf(WorkflowDefinition body, WorkflowDefinition around) =>
         body.Group is { IsRepeated: true } or { Kind: GroupKind.Run } ? body : around;
 
@@ -58,9 +72,12 @@ internal static class WaitWarnings
         return new EventName(text, ValueTemplate.IsIn(text) ? scope.Tasks : null);
     }
 
-    // A name with references is the same only where they mean the same. The list of tasks stands for that place, by its identity.
+    // Two names with references are the same event only within one scope. The scope's list of tasks identifies it, by reference equality.
     private readonly record struct EventName(string Text, object? Scope);
 
+    /// <summary>
+    /// Walks the task graph in execution order, and tracks up to 64 events in a bit mask to find the waits whose event has already arrived.
+    /// </summary>
     private sealed class Pass(EventName[] events)
     {
         private readonly Dictionary<EventName, ulong> _bits =
@@ -73,7 +90,7 @@ internal static class WaitWarnings
             return _followers;
         }
 
-        // Takes the events that have met a wait before the definition begins, and gives those at its end.
+        // Takes the mask of events that have completed a wait before the definition starts, and returns the mask at its end.
         private ulong Walk(WorkflowDefinition definition, WorkflowDefinition scope, ulong atStart)
         {
             var (before, after) = (new ulong[definition.Tasks.Count], new ulong[definition.Tasks.Count]);
@@ -83,7 +100,7 @@ internal static class WaitWarnings
             foreach (var task in order.OrderBy(static task => task.Flow.Section))
             {
                 if (task.Flow.Section != section) (atStart, section) = (all, task.Flow.Section);
-                // To ask again after a wait has failed is no slip.
+                // It isn't a mistake to wait for the same event again after the first wait has failed.
                 var passed = task.Flow.Rule == StartRule.AnyFailed ? before : after;
                 before[task.Index] = task.DependsOn.Aggregate(isInTurn ? all : atStart, (met, other) => met | passed[other]);
                 after[task.Index] = Visit(task, scope, before[task.Index]);
@@ -97,7 +114,7 @@ internal static class WaitWarnings
         {
             if (task.Flow.Body is { } body) return Walk(body, ScopeOf(body, scope), met);
             var own = EventOf(task, scope) is { } name ? _bits.GetValueOrDefault(name) : 0;
-            // With 'until', the wait itself says which event it means.
+            // A wait with 'until' has its own condition for the event that it accepts.
             if ((met & own) != 0 && task.Flow.Until is null) _followers.Add(task);
             return met | own;
         }

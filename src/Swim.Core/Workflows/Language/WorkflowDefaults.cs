@@ -1,23 +1,26 @@
 namespace Swim.Core.Workflows;
 
-/// <summary>What a document means where it says nothing. The canonical form leaves these out.</summary>
+/// <summary>The values that apply if a document doesn't specify them. The canonical form omits fields that have these values.</summary>
 public static class WorkflowDefaults
 {
-    /// <summary>Name of a workflow whose document gives none.</summary>
+    /// <summary>The name of a workflow whose document has none.</summary>
     public const string Name = "workflow";
 
-    /// <summary>How long one attempt may run: 30 s.</summary>
+    /// <summary>The time limit for one attempt, 30 seconds.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Wait before the first retry: 200 ms.</summary>
+    /// <summary>The delay before the first retry, 200 milliseconds.</summary>
     public static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Bound of the growing wait: 30 s, or the first wait where that is longer.</summary>
+    /// <summary>The longest retry delay, 30 seconds. If the first delay is longer, that delay is the limit instead.</summary>
     public static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
 
-    /// <summary>One attempt; its waits are never used.</summary>
+    /// <summary>The policy with a single attempt, whose delays are never used.</summary>
     public static readonly RetryPolicy NoRetry = new(1, Backoff, MaxBackoff);
 
-    /// <summary>The timeout of a task whose document gives none. That of a handler is no part of a definition.</summary>
+    /// <summary>
+    /// Returns the timeout of a task that doesn't specify one. For a worker's tool it is zero, because a handler's own timeout isn't part
+    /// of the definition.
+    /// </summary>
     internal static TimeSpan TimeoutOf(TaskNeed need) => need.IsForWorker ? TimeSpan.Zero : Timeout;
 }

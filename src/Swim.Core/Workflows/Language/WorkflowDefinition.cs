@@ -4,14 +4,17 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// A validated workflow: what runs, after what, with what. Immutable for a run and addressed by its canonical bytes.
-/// Built only by the reader of this folder, which guarantees that ids are unique, dependencies exist and no cycle is there.
+/// A validated workflow: its tasks, their dependencies and its settings. A definition is immutable, and is identified by its canonical
+/// form. <c>WorkflowReader</c> creates it, and guarantees that task IDs are unique, that all dependencies exist, and that there is no
+/// cycle.
 /// </summary>
-/// <param name="Name">Shown to people; not an identity.</param>
-/// <param name="Tasks">In the document's order; a task's place here is its index.</param>
+/// <param name="Name">The display name, which doesn't identify the workflow.</param>
+/// <param name="Tasks">The tasks in document order. A task's position in this list is its index.</param>
 /// <param name="TopologicalOrder">All task indexes, each after all of its dependencies.</param>
-/// <param name="Layers">Length of the longest chain of dependencies.</param>
-/// <param name="Output">What the run answers: a JSON value that may hold <c>$OUTPUT[...]</c> references; null when the document names none.</param>
+/// <param name="Layers">The length of the longest chain of dependencies.</param>
+/// <param name="Output">
+/// The workflow's result, as a JSON value that may contain <c>$OUTPUT[...]</c> references. It is null if the document defines none.
+/// </param>
 public sealed record WorkflowDefinition(
     string Name,
     IReadOnlyList<TaskDefinition> Tasks,
@@ -22,116 +25,127 @@ public sealed record WorkflowDefinition(
     private Dictionary<string, TaskDefinition>? _byId;
     private Dictionary<string, TaskDefinition>? _stageOf;
 
-    /// <summary>The <see cref="LanguageLevel"/> that a node must understand to run it.</summary>
+    /// <summary>The <see cref="LanguageLevel"/> that a node must support to run the workflow.</summary>
     public int Level { get; init; }
 
     /// <summary>
-    /// A level that all members must understand for its expressions to have values; else 0. It is no part of the canonical bytes, so the
-    /// ID is the same in every version. Known only for a document that was just submitted.
+    /// A language level that all members must support for the workflow's expressions to have values, or 0. It isn't part of the canonical
+    /// form, so that every version computes the same ID. It is set only for a document that has just been submitted.
     /// </summary>
     public int MembersLevel { get; init; }
 
-    /// <summary>True when the document has an <c>output</c> member, which may be null.</summary>
+    /// <summary>True if the document has an <c>output</c> field, even one whose value is null.</summary>
     public bool HasOutput { get; init; }
 
-    /// <summary>What a task's attempt needs before it may begin; default <see cref="WorkflowConsistency.Any"/>.</summary>
+    /// <summary>The agreement that an attempt needs before it starts. The default is <see cref="WorkflowConsistency.Any"/>.</summary>
     public WorkflowConsistency Consistency { get; init; }
 
-    /// <summary>How long the run is kept after its end; null where the document leaves it to the nodes.</summary>
+    /// <summary>How long the run is kept after it finishes, or null to use the nodes' setting.</summary>
     public TimeSpan? Retention { get; init; }
 
-    /// <summary>How many of its tasks may run at once; 0 for any number.</summary>
+    /// <summary>The number of tasks that may run at once, or 0 for no limit.</summary>
     public int MaxConcurrency { get; init; }
 
-    /// <summary>What happens to a task that was given a result which, after a split, another one displaces.</summary>
+    /// <summary>What happens to a task that received a result that is replaced after a partition heals.</summary>
     public WinnerChangePolicy OnWinnerChange { get; init; }
 
-    /// <summary>How long it may take as a whole; null for any time.</summary>
+    /// <summary>The time limit for the whole workflow, or null for none.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>To find it by; see <see cref="RunLabels"/>.</summary>
+    /// <summary>The labels by which users can search for the workflow. See <see cref="RunLabels"/>.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
-    /// <summary>The settings of a child; null for a workflow that is submitted.</summary>
+    /// <summary>The settings of a child workflow, or null for a top-level workflow.</summary>
     public TaskGroup? Group { get; init; }
 
-    /// <summary>True for a workflow that uses <c>compensate</c>, and for its children but those that clean up.</summary>
+    /// <summary>True for a workflow that uses <c>compensate</c>, and for its children other than those that clean up.</summary>
     public bool IsInSaga { get; init; }
 
-    /// <summary>Set by the reader. A copy that adds or removes tasks must set it and <see cref="IsDelayed"/> again.</summary>
+    /// <summary>
+    /// The kind of workflow, which the reader sets. A copy that adds or removes tasks must set this property and <see cref="IsDelayed"/>
+    /// again.
+    /// </summary>
     internal WorkflowKind Kind { get; init; }
 
     /// <summary>True if the task at <see cref="Jobs.Wait"/> only delays the job or method, and doesn't count as work.</summary>
     internal bool IsDelayed { get; init; }
 
     /// <summary>
-    /// The definition that this one equals but for its labels and one concurrency key, or null. What is derived is kept only there.
+    /// A definition that differs from this one only in its labels and one concurrency key, or null. To save memory, derived data such as
+    /// indexes is then computed only for that definition.
     /// </summary>
     internal WorkflowDefinition? Shared { get; init; }
 
-    /// <summary>Its tasks and those of all bodies and compensations in it, each once.</summary>
+    /// <summary>Enumerates the tasks, including those in all nested bodies and compensations.</summary>
     public IEnumerable<TaskDefinition> AllTasks => Tasks.SelectMany(static task => (task.Flow.Body, task.Compensation) switch
     {
         ({ } body, { } undo) => body.AllTasks.Concat(undo.AllTasks).Prepend(task),
         var (body, undo) => (body ?? undo)?.AllTasks.Prepend(task) ?? [task],
     });
 
-    /// <summary>True where something in it has a compensation, or is a saga of its own.</summary>
+    /// <summary>True if any nested task has a compensation, or runs a child that is a separate saga.</summary>
     internal bool Compensates =>
         AllTasks.Any(static task => task.Compensation is not null || task.Flow.Body?.Group!.Kind == GroupKind.Saga);
 
-    /// <summary>The body that <see cref="Tasks"/> repeats for each element; null where nothing is repeated.</summary>
+    /// <summary>
+    /// For the child workflow of a loop, the body that <see cref="Tasks"/> repeats for each element. It is null otherwise.
+    /// </summary>
     internal WorkflowDefinition? Template { get; init; }
 
-    /// <summary>How many tasks make an element.</summary>
+    /// <summary>The number of tasks in each element of a loop.</summary>
     internal int Width => Template?.Tasks.Count ?? 1;
 
     /// <summary>
-    /// The events that its tree waits for. Null where that is not known: a name is made at run time, or a handler may return a workflow.
+    /// The names of the events that the workflow and its children wait for. It is null if they can't be known, because a name is computed
+    /// at run time or a handler may return a workflow.
     /// </summary>
     internal SortedSet<string>? EventNames => Shared is not null
         ? Shared.EventNames
         : (field ??= new(AllTasks.Select(EventOf).OfType<string>(), StringComparer.Ordinal)).Contains("") ? null : field;
 
-    /// <summary>The secrets that it names, each as its reference.</summary>
+    /// <summary>The secrets that the tasks use, each written as its reference.</summary>
     internal HashSet<string> Secrets => field ??= Shared?.Secrets ??
     [
         .. AllTasks.SelectMany(static task => ValueTemplate.ReferencesIn(task.Arguments))
             .Where(static reference => reference.Task is [Variables.Secret, ..]).Select(static secret => secret.Write(anyScript: true)),
     ];
 
-    /// <summary>The stage that has a task of that name, or null.</summary>
+    /// <summary>Returns the stage that contains a task with this ID, or null.</summary>
     internal TaskDefinition? StageOf(string id) => Shared is not null
         ? Shared.StageOf(id)
         : (_stageOf ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
         .SelectMany(static stage => stage.Flow.Body!.Tasks.Select(task => (task.Id, stage))).ToDictionary()).GetValueOrDefault(id);
 
-    /// <summary>The indexes of the tasks that are no steps of their own. The elements of a loop are not looked into.</summary>
+    /// <summary>The indexes of the helper tasks that the C# client added. The elements of a loop aren't examined.</summary>
     internal IReadOnlyList<int> Added =>
         field ??= Shared?.Added ?? (Template is null ? AddedTasks.Among(Tasks, static task => (task.Id, task.Tool)) : []);
 
-    /// <summary>All its runs share these.</summary>
+    /// <summary>The reverse dependency graph, which all runs of this definition share.</summary>
     internal Dependents Dependents => field ??= Shared?.Dependents ?? new(this);
 
     /// <summary>The parameters of the last task, which is the handler of a job or step.</summary>
     internal JobParameters Parameters => field ??= Shared?.Parameters ?? new(Tasks[^1]);
 
-    /// <summary>The ID of a task as the document has it.</summary>
+    /// <summary>Returns a task's ID as it appears in the document, without the index of a loop element.</summary>
     internal string WrittenIdOf(int task) => (Template?.Tasks[task % Width] ?? Tasks[task]).Id;
 
-    /// <summary>The task of that name, or null.</summary>
+    /// <summary>Returns the task with this ID, or null.</summary>
     public TaskDefinition? Find(string id)
     {
         if (Shared is not null) return Shared.Find(id) is { } found ? Tasks[found.Index] : null;
         return (_byId ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
     }
 
+    // Returns the event that a task waits for, null if there is none, or an empty string if it can't be known.
     private static string? EventOf(TaskDefinition task) => task.Need.IsForWorker ? ""
         : task.Tool != ControlTools.Wait || task.Arguments["event"] is not { } written ? null
         : ValueTemplate.TextOf(written) is var name && ValueTemplate.IsIn(name) ? "" : name;
 }
 
-/// <summary>A job or a workflow method has one task that an executor runs, which may follow a delay. All else is a graph.</summary>
+/// <summary>
+/// Classifies a definition. A job or a workflow method has a single task that an executor runs, which may follow a delay. Any other
+/// workflow is a graph.
+/// </summary>
 internal enum WorkflowKind : byte
 {
     Graph,
@@ -139,38 +153,44 @@ internal enum WorkflowKind : byte
     Method,
 }
 
-/// <summary>What happens to a task that was given a result which no longer is the winner.</summary>
+/// <summary>What happens to a task that received another task's result, if a merge after a partition replaces that result.</summary>
 public enum WinnerChangePolicy : byte
 {
-    /// <summary>Its own result stays valid; it is flagged and reported.</summary>
+    /// <summary>The task's own result stays valid, and is flagged and reported.</summary>
     Accept = 0,
 
-    /// <summary>It runs again in a new generation, and so does in turn whoever was given its result, where that changes.</summary>
+    /// <summary>The task runs again in a new generation. If its result changes, so do the tasks that received that result.</summary>
     Rerun = 1,
 
-    /// <summary>It ends as FAILED with WINNER_CHANGED.</summary>
+    /// <summary>The task fails with WINNER_CHANGED.</summary>
     Fail = 2,
 }
 
-/// <summary>What an attempt needs before it may begin.</summary>
+/// <summary>The agreement that an attempt needs before it starts, which determines the behavior in a network partition.</summary>
 public enum WorkflowConsistency : byte
 {
-    /// <summary>The disk of whoever plans: each side of a split goes on, and one result stands after it.</summary>
+    /// <summary>Only the planner must have stored the attempt. Both sides of a partition continue, and one result wins afterward.</summary>
     Any = 0,
 
-    /// <summary>Most home owners of the workflow: no two attempts of a task run at once; the smaller side of a split waits.</summary>
+    /// <summary>
+    /// A majority of the workflow's home owners must agree. No two attempts of a task run at once, and the smaller side of a partition
+    /// waits.
+    /// </summary>
     Majority = 1,
 }
 
-/// <summary>One task of a workflow.</summary>
-/// <param name="Index">Its place in <see cref="WorkflowDefinition.Tasks"/>.</param>
-/// <param name="Id">Its name within the workflow.</param>
-/// <param name="Need">What runs, and what it takes.</param>
-/// <param name="Arguments">A JSON object that may hold <c>$OUTPUT[...]</c> references.</param>
-/// <param name="DependsOn">Indexes of the tasks it waits for: the named ones and those its arguments refer to; ascending.</param>
-/// <param name="Retry">What happens after a reported failure.</param>
-/// <param name="Timeout">How long one attempt may run on its executor; default 30 s. Zero leaves it to the handler.</param>
-/// <param name="AtMostOnce">True: an attempt lost with its executor makes the task FAILED instead of running again.</param>
+/// <summary>One task of a workflow definition.</summary>
+/// <param name="Index">The task's position in <see cref="WorkflowDefinition.Tasks"/>.</param>
+/// <param name="Id">The task's name within the workflow.</param>
+/// <param name="Need">The tool to run, and the capabilities that it requires.</param>
+/// <param name="Arguments">A JSON object that may contain <c>$OUTPUT[...]</c> references.</param>
+/// <param name="DependsOn">
+/// The indexes of the tasks that this task waits for, in ascending order. They include both declared dependencies and tasks that the
+/// arguments refer to.
+/// </param>
+/// <param name="Retry">The retry policy for failures that the tool reports.</param>
+/// <param name="Timeout">The time limit for one attempt. The default is 30 seconds, and zero uses the handler's own setting.</param>
+/// <param name="AtMostOnce">True to fail the task, instead of running it again, if an attempt is lost together with its executor.</param>
 public sealed record TaskDefinition(
     int Index,
     string Id,
@@ -181,43 +201,45 @@ public sealed record TaskDefinition(
     TimeSpan Timeout,
     bool AtMostOnce)
 {
-    /// <summary>Indexes of the tasks whose outputs its arguments refer to; ascending, a part of <see cref="DependsOn"/>.</summary>
+    /// <summary>
+    /// The indexes of the tasks whose outputs the arguments refer to, in ascending order. They are a subset of <see cref="DependsOn"/>.
+    /// </summary>
     public IReadOnlyList<int> Inputs { get; init; } = [];
 
-    /// <summary>True: a success of an attempt that another has taken the place of is refused by whoever knows of that other.</summary>
+    /// <summary>True to reject an attempt's successful result if a newer attempt is known to have replaced it.</summary>
     public bool StrictFencing { get; init; }
 
-    /// <summary>True for a workflow method, whose attempts are the decisions of its journal.</summary>
+    /// <summary>True if the tool is a workflow method. Each of its attempts is one decision in its journal.</summary>
     internal bool IsReplayed { get; init; }
 
-    /// <summary>When and where it gets its slot.</summary>
+    /// <summary>The settings that determine when and where the task gets a slot.</summary>
     public Scheduling Scheduling { get; init; } = Scheduling.Default;
 
-    /// <summary>What runs: <c>pool:name</c>.</summary>
+    /// <summary>The tool to run, as <c>pool:name</c>.</summary>
     public string Tool => Need.Tool;
 
-    /// <summary>When it starts, whether it repeats, and what it runs as a child.</summary>
+    /// <summary>The task's control flow: when it starts, whether it repeats, and which child workflow it runs.</summary>
     public TaskFlow Flow { get; init; } = TaskFlow.Default;
 
-    /// <summary>The body of the child that undoes its effect; null for none.</summary>
+    /// <summary>The body of the child workflow that compensates the task's effect, or null if there is none.</summary>
     public WorkflowDefinition? Compensation { get; init; }
 
-    /// <summary>True if it runs a workflow method or a child, and so has no attempts that do its work.</summary>
+    /// <summary>True if the task runs a workflow method or a child workflow, so that its own attempts don't do the work.</summary>
     internal bool RunsWorkflow => IsReplayed || Flow.Body is not null;
 
-    /// <summary>True if each of its attempts may have an effect that can be undone.</summary>
+    /// <summary>True if each of the task's attempts may have an effect that can be compensated.</summary>
     internal bool HasUndoableAttempts => Compensation is not null && !RunsWorkflow;
 
-    /// <summary>True where the planner ends it itself.</summary>
+    /// <summary>True for a control task, which the planner completes itself, without an executor.</summary>
     public bool IsControl => ControlTools.Has(Tool);
 
-    /// <summary>True for a plain delay that starts with its workflow.</summary>
+    /// <summary>True for a plain delay that starts together with its workflow.</summary>
     internal bool IsInitialDelay => this is { Tool: ControlTools.Wait, DependsOn: [], Flow: { Until: null, Section: Section.Tasks } }
         && !Arguments.ContainsKey("event");
 
-    /// <summary>True where it starts because another task failed.</summary>
+    /// <summary>True if the task starts because another task failed.</summary>
     internal bool FollowsFailure => Flow.Rule == StartRule.AnyFailed || Flow.Section == Section.OnFailure;
 
-    /// <summary>True where a claim records what it was decided on.</summary>
+    /// <summary>True if the planner records, with each attempt, the results or the failure on which it is based.</summary>
     internal bool RecordsInputs => Inputs.Count > 0 || FollowsFailure;
 }

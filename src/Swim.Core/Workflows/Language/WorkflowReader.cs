@@ -6,8 +6,9 @@ using Swim.Core.Workflows.Reading;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// Reads a document tree as a workflow. Checks everything that can be known before it runs, names the place of each fault and what
-/// to do, and refuses what this version would not honour. Never throws on input.
+/// Validates a parsed YAML or JSON document, and compiles it to a <c>WorkflowDefinition</c>. It checks everything that can be known before
+/// the workflow runs, and rejects features that this version wouldn't honor. Each error has a location and says how to fix it. Invalid
+/// input never causes an exception.
 /// </summary>
 public static class WorkflowReader
 {
@@ -20,7 +21,7 @@ public static class WorkflowReader
     private static readonly string[] StoredFields =
         [.. Fields, .. GroupReader.Fields, "parallelism", "on_partial_failure", "if_unknown", "saga"];
 
-    /// <summary>The workflow, or all its faults up to <see cref="ReaderOptions.ErrorsMax"/>.</summary>
+    /// <summary>Returns the workflow, or up to <see cref="ReaderOptions.ErrorsMax"/> errors.</summary>
     public static WorkflowReading Read(DocumentNode document, ReaderOptions? options = null)
     {
         var context = new ReadingContext(options ?? new ReaderOptions());
@@ -33,8 +34,8 @@ public static class WorkflowReader
     }
 
     /// <summary>
-    /// Reads back what <see cref="CanonicalWorkflow.Write"/> wrote, here or on another node, which may know more fields. What needs a
-    /// higher <see cref="LanguageLevel"/> than <paramref name="level"/> is not for this node to judge.
+    /// Reads the output of <see cref="CanonicalWorkflow.Write"/>, which may come from a node that knows more fields. A definition that
+    /// needs a higher <see cref="LanguageLevel"/> than <paramref name="level"/> is rejected without being parsed.
     /// </summary>
     public static WorkflowReading FromCanonical(ReadOnlySpan<byte> utf8, int level = LanguageLevel.Spoken)
     {
@@ -47,7 +48,9 @@ public static class WorkflowReader
         new(DocumentErrorCode.Unimplemented, $"The workflow needs language level {needed}, but this node understands only {level}.",
             0, 0, "$");
 
-    /// <summary>A document, or a stored child. <paramref name="outer"/> is as for <see cref="BodyReader"/>.</summary>
+    /// <summary>
+    /// Reads a document or a stored child workflow. <paramref name="outer"/> has the same meaning as in <see cref="BodyReader"/>.
+    /// </summary>
     internal static WorkflowDefinition? ReadWorkflow(
         ReadingContext context, PlacedNode place, List<TaskWait>? outer, GroupKind? kind = null, Scheduling? usual = null)
     {
@@ -65,10 +68,12 @@ public static class WorkflowReader
         if (reader.Read(kind ?? fields.Choice<GroupKind>("$type")) is not { } body) return null;
         body = RunLabels.Put(body, labels);
         body = body with { Name = name, OnWinnerChange = onWinnerChange, Retention = retention, Consistency = consistency };
-        // A child is told by its parent.
+        // The stored form of a child has the 'saga' field, which it inherits from its parent.
         var isInSaga = fields.Boolean("saga") ?? (body is { Group: null, Level: >= LanguageLevel.OfFailures } && body.Compensates);
         if (isInSaga) body = body with { IsInSaga = true };
         body = MethodReader.Complete(context, place, body);
+
+        // A stored child has only its body and its number of elements, so the tasks of the elements are recreated here.
         return elements is null || body.Group is null ? body : Expansion.Of(body, elements.Value);
     }
 
@@ -82,7 +87,7 @@ public static class WorkflowReader
             fields.TryGet("defaults", out var defaults) ? ObjectFields.Of(context, defaults, "defaults", TaskReader.Settings) : null);
     }
 
-    // The compiled form is deeper and larger than the document. What nobody could read back must not be stored.
+    // The compiled form is deeper and larger than the document. It must not be stored if it couldn't be read back.
     private static void CheckWhole(ReadingContext context, PlacedNode place, WorkflowDefinition definition)
     {
         if (definition.AllTasks.Count() is > WorkflowLimits.TasksMax and var count) TaskGraph.TooMany(context, place, count);
@@ -125,7 +130,7 @@ public static class WorkflowReader
             return null;
         }
 
-        // What is stored has whole seconds.
+        // The canonical form has only whole seconds.
         var retention = TimeSpan.FromSeconds(given.Ticks / TimeSpan.TicksPerSecond);
         var (above, most) = (context.Options.RetentionAbove, ForgettingOptions.RetentionMax);
         if (retention <= above || retention > most)

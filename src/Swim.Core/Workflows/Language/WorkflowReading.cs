@@ -3,22 +3,22 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>What reading a document gave: a definition, or at least one error.</summary>
+/// <summary>The result of <c>WorkflowReader</c>: either a definition, or at least one error.</summary>
 public sealed record WorkflowReading
 {
-    /// <summary>The document is a workflow.</summary>
+    /// <summary>Creates the result for a valid document.</summary>
     public WorkflowReading(WorkflowDefinition definition) => Definition = definition;
 
-    /// <summary>The document is not one; <paramref name="errors"/> is not empty.</summary>
+    /// <summary>Creates the result for an invalid document. <paramref name="errors"/> must not be empty.</summary>
     public WorkflowReading(IReadOnlyList<DocumentError> errors) => Errors = errors;
 
     /// <summary>The workflow, if there are no errors.</summary>
     public WorkflowDefinition? Definition { get; }
 
-    /// <summary>In the document's order as far as possible; at most <see cref="ReaderOptions.ErrorsMax"/>.</summary>
+    /// <summary>Up to <see cref="ReaderOptions.ErrorsMax"/> errors, in document order as far as possible.</summary>
     public IReadOnlyList<DocumentError> Errors { get; } = [];
 
-    /// <summary>True with the definition; else false, and <see cref="Errors"/> says why.</summary>
+    /// <summary>Returns true and the definition if the document is valid. Otherwise, <see cref="Errors"/> describes the problems.</summary>
     public bool TryGet([NotNullWhen(true)] out WorkflowDefinition? definition)
     {
         definition = Definition;

@@ -8,13 +8,19 @@ using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Workflows;
 
-/// <summary>What a valid document says, and its author probably did not mean.</summary>
+/// <summary>
+/// Finds constructs in a valid document that the author probably didn't intend, such as another tool's syntax for secrets. They are
+/// reported as warnings, and don't prevent a submission.
+/// </summary>
 public static partial class WorkflowWarnings
 {
-    /// <summary>For a definition as it was read from a submitted document: the stored form has lost how numbers were written.</summary>
+    /// <summary>
+    /// Returns the warnings for a definition that was read from a submitted document. The stored form isn't suitable, because it loses the
+    /// original spelling of numbers.
+    /// </summary>
     public static IEnumerable<string> Of(WorkflowDefinition definition) => Of(definition, input: default);
 
-    /// <summary>The same, and what is wrong with its waits once that input is put in.</summary>
+    /// <summary>Returns the warnings for a definition, including those for waits that will fail with this input.</summary>
     public static IEnumerable<string> Of(WorkflowDefinition definition, ReadOnlyMemory<byte> input) =>
         WaitWarnings.InARow(definition).Concat(WaitWarnings.OfInput(definition, input)).Concat(OfTasks(definition));
 
@@ -28,7 +34,8 @@ public static partial class WorkflowWarnings
     private static IEnumerable<string> Secrets(TaskDefinition task) => Matches(ForeignSecret(), task.Arguments)
         .Select(static found => $"'{found.Value}' is text. For the secret, write $SECRET[{found.Groups["name"].Value}].");
 
-    // A script that is given the element may have a variable of that name.
+    // Warns about another tool's syntax for the loop element. There is no warning if the loop uses $ITEM or $INDEX, because a script that
+    // receives the element may have its own variable of that name.
     private static IEnumerable<string> Items(TaskDefinition loop) =>
         loop.Flow.Body is { Group.Kind: GroupKind.Each } body && !body.AllTasks.Any(UsesItem)
             ? body.AllTasks.SelectMany(static task => Matches(ForeignItem(), task.Arguments))
@@ -38,7 +45,7 @@ public static partial class WorkflowWarnings
     private static bool UsesItem(TaskDefinition task) => ValueTemplate.ReferencesIn(task.Arguments).SelectMany(Variables.In)
         .Any(static variable => variable.Name is Variables.Item or Variables.Index);
 
-    // Version 3.10 is not 3.1, but the price is.
+    // Warns about a number whose spelling changes when it is normalized. As a price, 3.10 equals 3.1, but as a version it doesn't.
     private static IEnumerable<string> Numbers(TaskDefinition task) => task.IsControl && task.Arguments["foreach"] is JsonArray items
         ? items.Where(static item => item?.GetValueKind() == JsonValueKind.Number).Select(static item => item!.ToJsonString())
             .Where(static written => JsonNumber.TextOf(written) != written).Take(1).Select(static written =>
@@ -54,6 +61,7 @@ public static partial class WorkflowWarnings
         .Select(static reference => reference.Task is [Variables.Formula, .. var text] ? text : null)
         .Concat([task.Flow.When, task.Flow.Until]).OfType<string>().SelectMany(static text => new ExpressionSlips(text).Doubts());
 
+    // Warns about a test of $STATE in 'when' that can never be true, because the start rule skips the task first.
     private static IEnumerable<string> States(WorkflowDefinition around, TaskDefinition task) =>
         from test in task.Flow.When is { } condition ? new ExpressionSlips(condition).StateTests() : []
         where IsRuledOut(test, task.Flow.Rule) && around.Find(test.Task) is { } other && !task.Flow.Watched.Contains(other.Index)

@@ -4,7 +4,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>The fields of control flow as they are stored: null for a default.</summary>
+/// <summary>
+/// Converts control flow settings to the JSON values that <c>CanonicalWorkflow</c> stores. Each method returns null for a default setting,
+/// so that the field is omitted.
+/// </summary>
 internal static class CanonicalFlow
 {
     public static JsonNode? RuleOf(TaskFlow flow) => flow.AtLeast > 1

@@ -1,12 +1,18 @@
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>When a child is complete. <paramref name="Number"/> is the count or percentage of the rules that have one.</summary>
+/// <summary>
+/// The <c>complete</c> setting of a loop or group, which decides when it succeeds. <paramref name="Number"/> is the count or percentage for
+/// the rules that need one.
+/// </summary>
 public readonly record struct Completion(CompletionRule Rule, decimal Number = 0)
 {
-    /// <summary>True where the other elements are stopped once it is met.</summary>
+    /// <summary>True if the remaining elements are stopped as soon as the rule is met.</summary>
     public bool EndsEarly => Rule is CompletionRule.First or CompletionRule.AtLeast or CompletionRule.Majority;
 
-    /// <summary>Whether the counts meet it. Of a majority they tell only that there can be one.</summary>
+    /// <summary>
+    /// Returns true if the counts meet the rule. For <c>Majority</c>, that only means that a majority is possible, because the outputs must
+    /// also be equal.
+    /// </summary>
     internal bool IsMet(int total, int succeeded, int failed) => Rule switch
     {
         CompletionRule.First => succeeded > 0,
@@ -17,24 +23,24 @@ public readonly record struct Completion(CompletionRule Rule, decimal Number = 0
     };
 }
 
-/// <summary>The kinds of <see cref="Completion"/>.</summary>
+/// <summary>The rules that a <see cref="Completion"/> can use.</summary>
 public enum CompletionRule
 {
     /// <summary>No element may fail.</summary>
     All,
 
-    /// <summary>One must succeed.</summary>
+    /// <summary>One element must succeed.</summary>
     First,
 
-    /// <summary>More than half must give the same output.</summary>
+    /// <summary>More than half of the elements must return the same output.</summary>
     Majority,
 
-    /// <summary>So many must succeed.</summary>
+    /// <summary>The given number of elements must succeed.</summary>
     AtLeast,
 
-    /// <summary>So many may fail.</summary>
+    /// <summary>The given number of elements may fail.</summary>
     Tolerate,
 
-    /// <summary>So many in a hundred may fail, rounded down.</summary>
+    /// <summary>The given percentage of elements may fail, rounded down.</summary>
     ToleratePercent,
 }

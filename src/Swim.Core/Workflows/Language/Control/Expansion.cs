@@ -2,10 +2,16 @@ using System.Globalization;
 
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>Makes the definition of a child from its body. Only the body and the number of elements are stored.</summary>
+/// <summary>
+/// Builds the definition of a loop's child workflow by repeating the loop's body for each element. Only the body and the number of elements
+/// are stored, so every node performs this expansion itself.
+/// </summary>
 internal static class Expansion
 {
-    /// <summary>Each task once for each element, as <c>id.index</c>. Arguments and settings are shared.</summary>
+    /// <summary>
+    /// Copies each task once for each element, with the ID <c>id.index</c>. The copies share their arguments and settings. A body that
+    /// isn't a loop is returned unchanged.
+    /// </summary>
     public static WorkflowDefinition Of(WorkflowDefinition body, int elements)
     {
         if (!body.Group!.IsRepeated) return body;

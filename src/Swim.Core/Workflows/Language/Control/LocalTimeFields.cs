@@ -1,6 +1,6 @@
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>The fields of <c>$RUN</c> that tell its scheduled time in the zone of its schedule.</summary>
+/// <summary>Provides the fields of the <c>$RUN</c> variable that express a run's scheduled time in the time zone of its schedule.</summary>
 internal static class LocalTimeFields
 {
     private const string Time = "local_time", Date = "local_date", Zone = "time_zone";
@@ -11,7 +11,7 @@ internal static class LocalTimeFields
         return [(Time, time), (Date, time.Split('T')[0]), (Zone, zone.Name)];
     }
 
-    /// <summary>True where a well-formed expression names one of them, after a dot or in brackets.</summary>
+    /// <summary>Returns true if a well-formed expression reads one of these fields, after a dot or in brackets.</summary>
     public static bool AreNamedIn(string expression) =>
         NamedFields.In(expression, Variables.Run).Any(static field => field is Time or Date or Zone);
 }

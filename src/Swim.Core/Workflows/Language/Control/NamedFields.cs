@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Expressions.Syntax;
 
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>Finds the fields of a variable that a well-formed expression names, after a dot or in brackets.</summary>
+/// <summary>
+/// Finds the fields of a variable that a well-formed expression reads, either after a dot or in brackets. For example, it finds
+/// <c>local_date</c> in <c>$RUN.local_date</c> and in <c>$RUN['local_date']</c>.
+/// </summary>
 internal static class NamedFields
 {
     public static IEnumerable<string> In(string expression, string variable)

@@ -1,70 +1,74 @@
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>When a task starts, whether it repeats, and what it runs as a child. Design: docs/internals/execution.md.</summary>
+/// <summary>
+/// A task's control flow settings: when it starts, whether it repeats, and which child workflow it runs. See docs/internals/execution.md.
+/// </summary>
 public sealed record TaskFlow
 {
-    /// <summary>The language level that has control flow.</summary>
+    /// <summary>The language level that introduced control flow.</summary>
     public const int Level = 2;
 
-    /// <summary>A task that runs once, when all its dependencies have succeeded.</summary>
+    /// <summary>The settings of a task that runs once, after all its dependencies have succeeded.</summary>
     public static readonly TaskFlow Default = new();
 
-    /// <summary>How its dependencies must have ended.</summary>
+    /// <summary>The outcomes of its dependencies that let the task start (<c>run_if</c>).</summary>
     public StartRule Rule { get; init; }
 
-    /// <summary>How many must have succeeded for <see cref="StartRule.AnySucceeded"/>.</summary>
+    /// <summary>The number of dependencies that must succeed for <see cref="StartRule.AnySucceeded"/>.</summary>
     public int AtLeast { get; init; } = 1;
 
-    /// <summary>The dependencies that only have to end, ascending. The rule does not count them.</summary>
+    /// <summary>The indexes of the dependencies that only have to finish, in ascending order. <c>Rule</c> ignores their outcomes.</summary>
     public IReadOnlyList<int> Watched { get; init; } = [];
 
-    /// <summary>It is skipped unless this expression is true; null for always.</summary>
+    /// <summary>An expression that must be true, or else the task is skipped. It is null if there is no condition.</summary>
     public string? When { get; init; }
 
-    /// <summary>It runs again until this expression is true; null for once.</summary>
+    /// <summary>
+    /// An expression that must become true, until which the task is repeated in rounds. It is null if the task runs once.
+    /// </summary>
     public string? Until { get; init; }
 
-    /// <summary>The pause between two rounds.</summary>
+    /// <summary>The delay between two rounds.</summary>
     public TimeSpan Every { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Rounds after which it fails.</summary>
+    /// <summary>The number of rounds after which the task fails.</summary>
     public int MaxRounds { get; init; } = 10_000;
 
-    /// <summary>The list of the document that it stands in.</summary>
+    /// <summary>The list in the document that contains the task.</summary>
     public Section Section { get; init; }
 
-    /// <summary>What <see cref="ControlTools.Run"/> runs; null for other tools.</summary>
+    /// <summary>The child workflow that a <see cref="ControlTools.Run"/> task runs. It is null for other tools.</summary>
     public WorkflowDefinition? Body { get; init; }
 }
 
-/// <summary>How the dependencies of a task must have ended.</summary>
+/// <summary>The values of <c>run_if</c>, which specify the outcomes of its dependencies that let a task start.</summary>
 public enum StartRule
 {
-    /// <summary>All with success.</summary>
+    /// <summary>Every dependency must succeed.</summary>
     AllSucceeded,
 
-    /// <summary>All, in any way.</summary>
+    /// <summary>Every dependency must finish, with any outcome.</summary>
     AllDone,
 
-    /// <summary>Enough with success. The others may still run.</summary>
+    /// <summary>At least <c>TaskFlow.AtLeast</c> dependencies must succeed. The others may still be running.</summary>
     AnySucceeded,
 
-    /// <summary>One with a failure. The others may still run.</summary>
+    /// <summary>One dependency must fail. The others may still be running.</summary>
     AnyFailed,
 
-    /// <summary>All, with success or skipped by a condition.</summary>
+    /// <summary>Every dependency must succeed or be skipped by a condition.</summary>
     NoneFailed,
 }
 
-/// <summary>The lists of tasks of a document. Each starts when those before it have ended.</summary>
+/// <summary>The lists of tasks in a document. Each list starts after the previous lists have finished.</summary>
 public enum Section
 {
-    /// <summary>The work itself.</summary>
+    /// <summary>The main tasks.</summary>
     Tasks,
 
-    /// <summary>Runs only after a failure.</summary>
+    /// <summary>The <c>on_failure</c> tasks, which run only after a failure.</summary>
     OnFailure,
 
-    /// <summary>Runs always.</summary>
+    /// <summary>The <c>finally</c> tasks, which always run.</summary>
     Finally,
 }

@@ -2,78 +2,83 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>What a child workflow has beside its tasks: when it is complete, and what its parent gets.</summary>
+/// <summary>
+/// The settings that only a child workflow has, such as a loop, group or stage. They determine when the child is complete, and which result
+/// its parent's task receives.
+/// </summary>
 public sealed record TaskGroup(GroupKind Kind)
 {
-    /// <summary>How many elements must succeed.</summary>
+    /// <summary>The rule for how many elements must succeed.</summary>
     public Completion Completion { get; init; }
 
-    /// <summary>Takes the place of the results after a success; null for none.</summary>
+    /// <summary>The value that replaces the results if the completion rule is met, or null if there is none.</summary>
     public GroupValue? Aggregate { get; init; }
 
-    /// <summary>Takes the place of a failure; null for none.</summary>
+    /// <summary>The value with which the child succeeds if it would otherwise fail, or null if there is none.</summary>
     public GroupValue? Fallback { get; init; }
 
-    /// <summary>True where each task waits for the end of the one before it.</summary>
+    /// <summary>True if each task waits for the previous task to finish.</summary>
     public bool IsSequential { get; init; }
 
-    /// <summary>What a stage does about tasks that fail.</summary>
+    /// <summary>What a stage does if some of its tasks fail.</summary>
     public PartialFailure OnPartialFailure { get; init; }
 
-    /// <summary>Of an undo: whether it runs for an effect without a success.</summary>
+    /// <summary>For a compensation, whether it also runs if the original task has no successful result.</summary>
     public IfUnknown IfUnknown { get; init; }
 
-    /// <summary>True where all tasks run once for each element. Else each task is an element.</summary>
+    /// <summary>True for a loop, in which all tasks run once for each element. Otherwise, each task counts as one element.</summary>
     public bool IsRepeated => Kind is GroupKind.Each or GroupKind.Replicas;
 }
 
-/// <summary>A value of a document, which may be null.</summary>
+/// <summary>Wraps a JSON value from a document, so that a JSON null can be distinguished from a missing setting.</summary>
 public sealed record GroupValue(JsonNode? Json);
 
-/// <summary>What a child was written as.</summary>
+/// <summary>The construct in the document that a child workflow was compiled from.</summary>
 public enum GroupKind
 {
-    /// <summary><c>tasks</c> inside a task.</summary>
+    /// <summary>A group, which is <c>tasks</c> inside a task.</summary>
     Tasks,
 
-    /// <summary><c>foreach</c> or <c>matrix</c>.</summary>
+    /// <summary>A <c>foreach</c> or <c>matrix</c> loop.</summary>
     Each,
 
-    /// <summary><c>replicas</c>.</summary>
+    /// <summary>A task with <c>replicas</c>.</summary>
     Replicas,
 
     /// <summary>An element of <c>stages</c>.</summary>
     Stage,
 
-    /// <summary><c>run</c>: another document, with its own input.</summary>
+    /// <summary>Another document with its own input, started by <c>run</c>.</summary>
     Run,
 
     /// <summary>An element of a loop with <c>rollback: each</c>.</summary>
     Saga,
 
-    /// <summary><c>compensate</c>.</summary>
+    /// <summary>A compensation, defined by <c>compensate</c>.</summary>
     Undo,
 }
 
-/// <summary>What a rollback does about a task that was claimed and has no success.</summary>
+/// <summary>
+/// What a rollback does if a task was assigned to an executor but has no successful result, so that its effect is unknown.
+/// </summary>
 public enum IfUnknown
 {
-    /// <summary>It reports the task.</summary>
+    /// <summary>The rollback skips the compensation, and reports the task.</summary>
     Skip,
 
-    /// <summary>It runs the compensation.</summary>
+    /// <summary>The rollback runs the compensation.</summary>
     Run,
 }
 
-/// <summary>What a stage does about tasks that fail.</summary>
+/// <summary>What a stage does if some of its tasks fail.</summary>
 public enum PartialFailure
 {
-    /// <summary>It fails.</summary>
+    /// <summary>The stage fails.</summary>
     Abort,
 
-    /// <summary>It succeeds, with null for their outputs.</summary>
+    /// <summary>The stage succeeds, with null as the output of each failed task.</summary>
     Continue,
 
-    /// <summary>It succeeds, with their errors for their outputs.</summary>
+    /// <summary>The stage succeeds, with the error as the output of each failed task.</summary>
     Collect,
 }

@@ -4,26 +4,31 @@ using Swim.Core.Workflows.Expressions;
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>
-/// Variables, secrets and expressions in stored strings. They stand in the place of a task's ID, behind a sign that no ID has:
-/// <c>$OUTPUT[@ITEM]</c>, <c>$OUTPUT[!secret]</c>, <c>$OUTPUT[=length]expression</c>. No document of a lower level can contain these, so
-/// a string means the same at every level.
+/// Defines the variables of the document language, and how variables, secrets and expressions are encoded in stored strings. Each is stored
+/// like a reference to a task's output, whose ID starts with a character that no real ID has: <c>$OUTPUT[@ITEM]</c>,
+/// <c>$OUTPUT[!secret]</c> or <c>$OUTPUT[=length]expression</c>. A document of a lower language level can't contain these forms, so a
+/// stored string has the same meaning at every level.
 /// </summary>
 internal static class Variables
 {
+    // These characters start `ValueReference.Task` if the reference isn't to a task.
     public const char Variable = '@', Secret = '!', Formula = '=';
 
     public const string Input = "INPUT", Output = "OUTPUT", State = "STATE", Run = "RUN";
 
     public const string Item = "ITEM", Index = "INDEX", Error = "ERROR", Results = "RESULTS", Group = "GROUP", Undo = "UNDO";
 
-    /// <summary>Clients use it in the keys of limits. By itself, it doesn't make <c>${{ }}</c> an expression.</summary>
+    /// <summary>
+    /// The variable that clients use in the keys of limits. Unlike the other variables, it doesn't by itself make <c>${{ }}</c> an
+    /// expression.
+    /// </summary>
     public const string Headers = "HEADERS";
 
     public const string SecretMarker = "$SECRET[";
 
     public static ValueReference OfExpression(string text) => new(Formula + text, []);
 
-    /// <summary>What a reference reads; nothing where its expression is malformed.</summary>
+    /// <summary>Returns the variables that a reference reads. The list is empty if the reference is a malformed expression.</summary>
     public static IReadOnlyList<ExpressionVariable> In(ValueReference reference) => reference.Task switch
     {
         [] => [new(Input, null)],
@@ -33,7 +38,10 @@ internal static class Variables
         var task => [new(Output, task)],
     };
 
-    /// <summary>Reads the expression behind its length; false where there is none.</summary>
+    /// <summary>
+    /// Reads the expression that follows <c>$OUTPUT[=length]</c>, and replaces the length in <c>task</c> with it. Returns false if the
+    /// length is invalid.
+    /// </summary>
     public static bool TryReadExpression(ref string task, ReadOnlySpan<char> text, ref int at)
     {
         if (!int.TryParse(task.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var length) || length > text.Length - at)
@@ -43,7 +51,7 @@ internal static class Variables
         return true;
     }
 
-    /// <summary>What stands before the path, as it is stored or as people write it.</summary>
+    /// <summary>Formats the part of a reference before its path, either in the stored syntax or as users write it.</summary>
     public static string Write(string task, bool asWritten) => (task, asWritten) switch
     {
         ([], _) => ValueReference.InputMarker,

@@ -5,23 +5,24 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>
-/// The arguments of <see cref="ControlTools.Wait"/>. Checked at submission where they are literal, else when the wait begins.
+/// Validates and interprets the arguments of a <see cref="ControlTools.Wait"/> task. Literal arguments are validated at submission, and
+/// arguments with references are validated when the wait starts.
 /// </summary>
 public static class WaitTerms
 {
-    /// <summary>What may name an event, to end a message with.</summary>
+    /// <summary>Describes a valid event name, for the end of an error message.</summary>
     public const string NameRule = "1 to 256 characters in one line";
 
-    /// <summary>The argument that says whether a person is to send the event.</summary>
+    /// <summary>The argument that specifies whether a person is expected to send the event.</summary>
     internal const string Approval = "approval";
 
-    /// <summary>The language level of <see cref="Approval"/>.</summary>
+    /// <summary>The language level that introduced <see cref="Approval"/>.</summary>
     internal const int ApprovalLevel = 4;
 
-    /// <summary>True for what may name an event.</summary>
+    /// <summary>Returns true if the string is a valid event name.</summary>
     public static bool IsName(string name) => name.Length is > 0 and <= 256 && !name.Any(char.IsControl);
 
-    /// <summary>What is wrong with an argument; null for nothing.</summary>
+    /// <summary>Validates one argument. Returns an error message, or null if the argument is valid.</summary>
     internal static string? FaultOf(string name, JsonNode? value)
     {
         var text = ValueTemplate.TextOf(value);
@@ -37,11 +38,11 @@ public static class WaitTerms
         return advice is null ? null : $"'{name}' cannot be '{DocumentPath.Shorten(text)}': {advice}.";
     }
 
-    /// <summary>Whether a wait is marked as an approval. It is null where the name of its event has to tell.</summary>
+    /// <summary>Returns the wait's explicit <c>approval</c> setting, or null if the event's name decides.</summary>
     internal static bool? ApprovalMarkOf(JsonObject arguments) =>
         arguments[Approval] is { } mark ? mark.GetValueKind() == JsonValueKind.True : null;
 
-    /// <summary>When a wait with sound arguments ends at the latest; 0 for never.</summary>
+    /// <summary>Returns the Unix time at which a wait with valid arguments ends at the latest, or 0 if it has no deadline.</summary>
     internal static long DeadlineMs(JsonObject arguments, long nowMs)
     {
         if (arguments["time"] is { } time) return Math.Max(1, MomentText.Read(ValueTemplate.TextOf(time))!.Value);

@@ -6,7 +6,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>Writes canonical JSON token by token; the caller gives names in sorted order.</summary>
+/// <summary>
+/// Writes canonical JSON token by token, without white space and with minimal escapes. The caller must write the members of an object in
+/// sorted order. Each thread caches one instance to avoid allocations.
+/// </summary>
 internal sealed class CanonicalBuffer
 {
     private const int SpareBytesMax = 32 * 1024;
@@ -15,6 +18,8 @@ internal sealed class CanonicalBuffer
     private static CanonicalBuffer? _spare;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
+
+    // True if the current array or object is still empty, so that the next item needs no comma.
     private bool _first = true;
 
     public int Length => _bytes.WrittenCount;
@@ -29,7 +34,7 @@ internal sealed class CanonicalBuffer
 
     public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
 
-    /// <summary>Returns the bytes and gives the buffer back. It must not be used afterwards.</summary>
+    /// <summary>Returns the bytes, and returns the buffer to the thread's cache. The caller must not use the buffer afterward.</summary>
     public byte[] Finish()
     {
         var bytes = ToArray();
@@ -51,14 +56,14 @@ internal sealed class CanonicalBuffer
         _first = false;
     }
 
-    /// <summary>Begins an element of an array.</summary>
+    /// <summary>Starts an element of an array.</summary>
     public void Item()
     {
         if (!_first) Put((byte)',');
         _first = false;
     }
 
-    /// <summary>Begins a member of an object.</summary>
+    /// <summary>Starts a member of an object.</summary>
     public void Name(string name)
     {
         Item();
@@ -86,7 +91,7 @@ internal sealed class CanonicalBuffer
 
     public void Integer(long value) => Raw(value.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <summary>A null, boolean, number or string.</summary>
+    /// <summary>Writes a null, Boolean, number or string.</summary>
     public void Scalar(JsonNode? value)
     {
         switch (value?.GetValueKind())

@@ -4,14 +4,15 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>
-/// The one byte form of a JSON value: no white space, names sorted by their UTF-8 bytes, strings with the fewest escapes, numbers as
-/// <see cref="JsonNumber.TextOf"/> writes them. In the manner of RFC 8785, except that numbers keep all their digits instead of being
-/// rounded to a double. Equal values have equal bytes, but for numbers of more than 21 digits before the point or 6 zeros after it,
-/// which keep the exponent that they were written with or without; <see cref="HashedJson"/> makes those equal too.
+/// Writes canonical JSON, the form that Swim stores and hashes. It has no white space, names are sorted by their UTF-8 bytes, strings have
+/// minimal escapes, and numbers are formatted by <see cref="JsonNumber.TextOf"/>. It resembles RFC 8785, except that numbers keep all their
+/// digits instead of being rounded to a double.
+/// <para>Equal values produce equal bytes, with one exception. A number with more than 21 digits before the decimal point, or more than 6
+/// zeros after it, keeps its original choice of whether to use an exponent. <see cref="HashedJson"/> makes those numbers equal too.</para>
 /// </summary>
 public static class CanonicalJson
 {
-    /// <summary>The bytes of <paramref name="value"/>; a null reference is JSON null.</summary>
+    /// <summary>Returns the canonical bytes of <paramref name="value"/>. A null reference is written as JSON null.</summary>
     public static byte[] Write(JsonNode? value)
     {
         var buffer = CanonicalBuffer.Rent();
@@ -19,20 +20,22 @@ public static class CanonicalJson
         return buffer.Finish();
     }
 
-    /// <summary>The bytes of <paramref name="value"/>, places forgotten.</summary>
+    /// <summary>Returns the canonical bytes of <paramref name="value"/>, without its source locations.</summary>
     public static byte[] Write(DocumentNode value) => WriteWithin(value, int.MaxValue)!;
 
-    /// <summary>The same; null as soon as it is clear that they are more than <paramref name="bytesMax"/>.</summary>
+    /// <summary>Returns the canonical bytes of a value, or null as soon as they exceed <paramref name="bytesMax"/>.</summary>
     internal static byte[]? WriteWithin(DocumentNode value, int bytesMax)
     {
         var buffer = CanonicalBuffer.Rent();
         return TryWrite(buffer, value, bytesMax) ? buffer.Finish() : null;
     }
 
-    /// <summary>The text of <paramref name="value"/>.</summary>
+    /// <summary>Returns the canonical form of <paramref name="value"/> as a string.</summary>
     public static string ToText(JsonNode? value) => System.Text.Encoding.UTF8.GetString(Write(value));
 
-    /// <summary>Reads any JSON from elsewhere without throwing; false when it is malformed, doubled, too deep or too large.</summary>
+    /// <summary>
+    /// Parses untrusted JSON without throwing. Returns false if it is malformed, has a duplicate name, or is too deep or too large.
+    /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> utf8, out JsonNode? value)
     {
         value = null;

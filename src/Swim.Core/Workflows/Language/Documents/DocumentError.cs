@@ -1,32 +1,32 @@
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>Why a document is refused, and where.</summary>
-/// <param name="Code">One of <see cref="DocumentErrorCode"/>; the name of the gRPC status it becomes.</param>
-/// <param name="Message">A sentence that names the fault and what to do about it; without the place.</param>
-/// <param name="Line">From 1; 0 when the document as a whole is meant.</param>
-/// <param name="Column">From 1, in characters; 0 when the document as a whole is meant.</param>
-/// <param name="Path">From the root: <c>$.tasks[2].timeout_ms</c>.</param>
+/// <summary>Describes why a document was rejected, and where the problem is.</summary>
+/// <param name="Code">One of the <see cref="DocumentErrorCode"/> values, which is also the name of the resulting gRPC status.</param>
+/// <param name="Message">A message that says what is wrong and how to fix it, without the location.</param>
+/// <param name="Line">The line number, starting at 1, or 0 if the error applies to the whole document.</param>
+/// <param name="Column">The column in characters, starting at 1, or 0 if the error applies to the whole document.</param>
+/// <param name="Path">The JSON path from the root, such as <c>$.tasks[2].timeout_ms</c>.</param>
 public sealed record DocumentError(string Code, string Message, int Line, int Column, string Path)
 {
-    /// <summary>What was probably meant; empty where nothing is near.</summary>
+    /// <summary>The name that the author probably meant, or an empty string if no name is similar.</summary>
     public string Suggestion { get; init; } = "";
 
-    /// <summary>Place and message in one line, as a client shows it.</summary>
+    /// <summary>Formats the location and the message as one line, as clients display it.</summary>
     public override string ToString() => Line == 0 ? Message : $"line {Line}, column {Column} ({Path}): {Message}";
 }
 
-/// <summary>The codes of a <see cref="DocumentError"/>.</summary>
+/// <summary>The values of <c>Code</c> in a <see cref="DocumentError"/>.</summary>
 public static class DocumentErrorCode
 {
-    /// <summary>The document is wrong and stays wrong until somebody changes it.</summary>
+    /// <summary>The document is invalid, and must be corrected.</summary>
     public const string InvalidArgument = "INVALID_ARGUMENT";
 
-    /// <summary>Part of the language that this version does not run.</summary>
+    /// <summary>The document uses a feature that this version doesn't implement.</summary>
     public const string Unimplemented = "UNIMPLEMENTED";
 
-    /// <summary>Larger, deeper or longer than a limit.</summary>
+    /// <summary>The document exceeds a limit on size, depth or length.</summary>
     public const string ResourceExhausted = "RESOURCE_EXHAUSTED";
 
-    /// <summary>Well formed, but switched off on this node.</summary>
+    /// <summary>The document is valid, but uses a feature that is disabled on this node.</summary>
     public const string PermissionDenied = "PERMISSION_DENIED";
 }

@@ -1,20 +1,22 @@
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>Bounds on what a document may cost before anyone looks at its meaning.</summary>
+/// <summary>
+/// The limits that apply while a JSON or YAML document is parsed. They bound the cost of untrusted input before it is validated.
+/// </summary>
 public static class DocumentLimits
 {
-    /// <summary>Nesting of objects and arrays; recursion over a tree is safe because of it.</summary>
+    /// <summary>The maximum nesting depth of objects and arrays. It makes recursion over a document safe.</summary>
     public const int DepthMax = 64;
 
-    /// <summary>Largest JSON document, in bytes.</summary>
+    /// <summary>The size limit for a JSON document, in bytes.</summary>
     public const int JsonBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>Values in a JSON document.</summary>
+    /// <summary>The maximum number of values in a JSON document.</summary>
     public const int JsonNodesMax = 1_000_000;
 
-    /// <summary>Largest YAML document, in bytes.</summary>
+    /// <summary>The size limit for a YAML document, in bytes.</summary>
     public const int YamlBytesMax = 1024 * 1024;
 
-    /// <summary>Values in a YAML document.</summary>
+    /// <summary>The maximum number of values in a YAML document.</summary>
     public const int YamlNodesMax = 50_000;
 }

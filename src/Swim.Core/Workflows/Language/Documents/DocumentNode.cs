@@ -3,13 +3,13 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>What a <see cref="DocumentNode"/> is; the six kinds of JSON.</summary>
+/// <summary>The type of a <see cref="DocumentNode"/>, which is one of the six JSON types.</summary>
 public enum DocumentKind
 {
     /// <summary>JSON null.</summary>
     Null,
 
-    /// <summary>true or false.</summary>
+    /// <summary>A Boolean.</summary>
     Boolean,
 
     /// <summary>A number, kept with all its digits.</summary>
@@ -21,75 +21,79 @@ public enum DocumentKind
     /// <summary>An array.</summary>
     List,
 
-    /// <summary>An object; its names are unique.</summary>
+    /// <summary>An object, whose member names are unique.</summary>
     Map,
 }
 
-/// <summary>One member of an object, with the place of its name.</summary>
-/// <param name="Name">As written, aliases not yet resolved.</param>
-/// <param name="Line">Line of the name, from 1.</param>
-/// <param name="Column">Column of the name, from 1, in characters.</param>
-/// <param name="Value">What it holds.</param>
+/// <summary>One member of an object, with the location of its name.</summary>
+/// <param name="Name">The name as it was written, before aliases are resolved.</param>
+/// <param name="Line">The line of the name, starting at 1.</param>
+/// <param name="Column">The column of the name in characters, starting at 1.</param>
+/// <param name="Value">The member's value.</param>
 public sealed record DocumentMember(string Name, int Line, int Column, DocumentNode Value);
 
 /// <summary>
-/// A value of a document that remembers where it stands, so that every later complaint can name line and column.
-/// Immutable; the same tree whether it came from JSON or YAML. Never deeper than <see cref="DocumentLimits.DepthMax"/>.
+/// A value in a parsed document, with its line and column so that validation errors can point to it. JSON and YAML documents are parsed
+/// into the same immutable tree, which is never deeper than <see cref="DocumentLimits.DepthMax"/>.
 /// </summary>
 public sealed class DocumentNode
 {
-    // Fewer members are found sooner by looking at each.
+    // With fewer members, a linear search is faster than a dictionary.
     private const int IndexedFrom = 16;
 
     private Dictionary<string, DocumentNode>? _byName;
 
     private DocumentNode(DocumentKind kind, int line, int column) => (Kind, Line, Column) = (kind, line, column);
 
-    /// <summary>Which of the six kinds it is.</summary>
+    /// <summary>The value's JSON type.</summary>
     public DocumentKind Kind { get; }
 
-    /// <summary>Line of its first character, from 1.</summary>
+    /// <summary>The line of the value's first character, starting at 1.</summary>
     public int Line { get; }
 
-    /// <summary>Column of its first character, from 1, in characters.</summary>
+    /// <summary>The column of the value's first character, starting at 1.</summary>
     public int Column { get; }
 
-    /// <summary>The string's value, or the number as <see cref="JsonNumber.TextOf"/> gives it; empty for the other kinds.</summary>
+    /// <summary>
+    /// The value of a string, or a number as normalized by <see cref="JsonNumber.TextOf"/>. It is empty for the other kinds.
+    /// </summary>
     public string Value => Kind == DocumentKind.Number ? JsonNumber.TextOf(Written) : Written;
 
-    /// <summary>As <see cref="Value"/>, but the number as its author wrote it: <c>3.10</c>, <c>1234567e8</c>.</summary>
+    /// <summary>
+    /// The same as <see cref="Value"/>, except that a number has its original spelling, such as <c>3.10</c> or <c>1234567e8</c>.
+    /// </summary>
     public string Written { get; private init; } = "";
 
-    /// <summary>The value of a boolean; false for the other kinds.</summary>
+    /// <summary>The value of a Boolean. It is false for the other kinds.</summary>
     public bool IsTrue { get; private init; }
 
-    /// <summary>The elements of an array; empty for the other kinds.</summary>
+    /// <summary>The elements of an array. It is empty for the other kinds.</summary>
     public IReadOnlyList<DocumentNode> Items { get; private init; } = [];
 
-    /// <summary>The members of an object in the document's order, names unique; empty for the other kinds.</summary>
+    /// <summary>The members of an object, in document order and with unique names. It is empty for the other kinds.</summary>
     public IReadOnlyList<DocumentMember> Members { get; private init; } = [];
 
-    /// <summary>A null.</summary>
+    /// <summary>Creates a null.</summary>
     public static DocumentNode Null(int line, int column) => new(DocumentKind.Null, line, column);
 
-    /// <summary>A boolean.</summary>
+    /// <summary>Creates a Boolean.</summary>
     public static DocumentNode Boolean(bool value, int line, int column) => new(DocumentKind.Boolean, line, column) { IsTrue = value };
 
-    /// <summary>A string.</summary>
+    /// <summary>Creates a string.</summary>
     public static DocumentNode Text(string value, int line, int column) => new(DocumentKind.Text, line, column) { Written = value };
 
-    /// <summary>A number; the caller has made sure that <see cref="JsonNumber.TryParse"/> reads it.</summary>
+    /// <summary>Creates a number. The caller must ensure that <see cref="JsonNumber.TryParse"/> accepts the text.</summary>
     public static DocumentNode Number(string written, int line, int column) => new(DocumentKind.Number, line, column) { Written = written };
 
-    /// <summary>An array.</summary>
+    /// <summary>Creates an array.</summary>
     public static DocumentNode List(IReadOnlyList<DocumentNode> items, int line, int column) =>
         new(DocumentKind.List, line, column) { Items = items };
 
-    /// <summary>An object; the caller has made sure that no name stands twice.</summary>
+    /// <summary>Creates an object. The caller must ensure that the names are unique.</summary>
     public static DocumentNode Map(IReadOnlyList<DocumentMember> members, int line, int column) =>
         new(DocumentKind.Map, line, column) { Members = members };
 
-    /// <summary>The value of a member; null where there is none. Costs the same however many there are.</summary>
+    /// <summary>Returns the value of a member, or null if there is none. The cost doesn't grow with the number of members.</summary>
     public DocumentNode? Find(string name)
     {
         if (Members.Count >= IndexedFrom)
@@ -102,7 +106,7 @@ public sealed class DocumentNode
         return null;
     }
 
-    /// <summary>A fresh tree of plain JSON values, without places. Numbers stand in it as they were written.</summary>
+    /// <summary>Converts the value to a new JSON tree without locations. Numbers keep their original spelling.</summary>
     public JsonNode? ToJsonNode() => Kind switch
     {
         DocumentKind.Boolean => JsonValue.Create(IsTrue),
@@ -113,7 +117,7 @@ public sealed class DocumentNode
         _ => null,
     };
 
-    /// <summary>A fresh <see cref="JsonObject"/> of the members; empty for the other kinds.</summary>
+    /// <summary>Converts the members to a new <see cref="JsonObject"/>, which is empty for the other kinds.</summary>
     public JsonObject ToJsonObject()
     {
         var result = new JsonObject();
@@ -121,7 +125,7 @@ public sealed class DocumentNode
         return result;
     }
 
-    /// <summary>How its kind is called in a message: "an object", "a number".</summary>
+    /// <summary>Returns the value's type in words for messages, such as "an object" or "a number".</summary>
     public string Describe() => Kind switch
     {
         DocumentKind.Null => "null",

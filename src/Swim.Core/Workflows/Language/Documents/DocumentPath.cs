@@ -2,15 +2,17 @@ using System.Text.RegularExpressions;
 
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>How places and names out of a document are written in messages: bounded and in one line.</summary>
+/// <summary>
+/// Formats paths and names from a document for error messages. The text comes from users, so it is kept short and on one line.
+/// </summary>
 public static partial class DocumentPath
 {
     private const int NameLengthMax = 64;
 
-    /// <summary>The step to a member: <c>.name</c>, or <c>["odd name"]</c> where the name needs quotes.</summary>
+    /// <summary>Formats the path step for a member: <c>.name</c>, or <c>["odd name"]</c> if the name needs quotes.</summary>
     public static string Member(string name) => Plain().IsMatch(name) ? "." + Shorten(name) : $"[\"{Shorten(name)}\"]";
 
-    /// <summary>The text with control characters replaced, cut where it is too long to show.</summary>
+    /// <summary>Replaces control characters, and truncates the text if it is too long to display.</summary>
     public static string Shorten(string text)
     {
         var cut = text.Length <= NameLengthMax ? text : text[..(char.IsHighSurrogate(text[NameLengthMax - 1]) ? NameLengthMax - 1 : NameLengthMax)] + "...";

@@ -2,22 +2,22 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>What reading bytes gave: a tree or the first error that stopped it. Exactly one of the two is set.</summary>
+/// <summary>The result of parsing a JSON or YAML document: either the tree, or the first error. Exactly one of the two is set.</summary>
 public sealed record DocumentReading
 {
-    /// <summary>The document did read.</summary>
+    /// <summary>Creates the result for a document that was parsed successfully.</summary>
     public DocumentReading(DocumentNode root) => Root = root;
 
-    /// <summary>The document did not read.</summary>
+    /// <summary>Creates the result for a document that couldn't be parsed.</summary>
     public DocumentReading(DocumentError error) => Error = error;
 
-    /// <summary>The tree, if the document did read.</summary>
+    /// <summary>The tree, or null if parsing failed.</summary>
     public DocumentNode? Root { get; }
 
-    /// <summary>Why it did not.</summary>
+    /// <summary>The error, or null if parsing succeeded.</summary>
     public DocumentError? Error { get; }
 
-    /// <summary>True with the tree if the document did read; else false with the error.</summary>
+    /// <summary>Returns true and the tree if parsing succeeded, and otherwise false and the error.</summary>
     public bool TryGet([NotNullWhen(true)] out DocumentNode? root, [NotNullWhen(false)] out DocumentError? error)
     {
         (root, error) = (Root, Error);

@@ -1,11 +1,15 @@
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>
-/// The name under which a document that <c>run</c> names is sent: its path from the directory of the submitted document.
+/// Resolves the path in a <c>run</c> field, which refers to another document. The result is relative to the directory of the submitted
+/// document, and is the name under which the client sends the referenced document.
 /// </summary>
 public static class IncludedPath
 {
-    /// <summary>Of <paramref name="written"/> in the document <paramref name="from"/>, which is empty for the submitted one.</summary>
+    /// <summary>
+    /// Resolves the path <paramref name="written"/>, which appears in the document <paramref name="from"/>. For the submitted document
+    /// itself, <c>from</c> is empty.
+    /// </summary>
     public static string Of(string from, string written)
     {
         var steps = written.StartsWith('/') ? [""] : from.Split('/').SkipLast(1).ToList();

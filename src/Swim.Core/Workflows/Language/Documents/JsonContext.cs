@@ -1,6 +1,6 @@
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>What must follow in a JSON text.</summary>
+/// <summary>The kind of token that must come next in a JSON text.</summary>
 internal enum JsonNext
 {
     Value,
@@ -9,14 +9,17 @@ internal enum JsonNext
     CommaOrEnd,
 }
 
-/// <summary>Where in a JSON text one is.</summary>
-/// <param name="Next">What must follow.</param>
-/// <param name="Open">Offset of the innermost bracket that is still open; -1 where there is none.</param>
-/// <param name="IsEmpty">Nothing but white space so far.</param>
-/// <param name="IsAfterComma">A comma was the last token.</param>
+/// <summary>
+/// The state of a JSON parser at a position in the text. It is reconstructed after a syntax error, so that the message can say what was
+/// expected.
+/// </summary>
+/// <param name="Next">The kind of token that must come next.</param>
+/// <param name="Open">The offset of the innermost unclosed bracket or brace, or -1 if there is none.</param>
+/// <param name="IsEmpty">True if there has been only white space so far.</param>
+/// <param name="IsAfterComma">True if the last token was a comma.</param>
 internal readonly record struct JsonContext(JsonNext Next, int Open, bool IsEmpty, bool IsAfterComma)
 {
-    /// <summary>The place behind <paramref name="good"/>, the beginning of a JSON text.</summary>
+    /// <summary>Computes the state at the end of <paramref name="good"/>, which must be a valid prefix of a JSON text.</summary>
     public static JsonContext At(ReadOnlySpan<byte> good)
     {
         var open = new Stack<int>();

@@ -5,12 +5,12 @@ using System.Text.Unicode;
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>
-/// Reads RFC 8259 JSON into a <see cref="DocumentNode"/> under the limits of <see cref="DocumentLimits"/>.
-/// Strict: no comments, no trailing commas, no name twice in an object, no unpaired surrogate. Never throws on input.
+/// Parses RFC 8259 JSON into a <see cref="DocumentNode"/> tree, within the limits of <see cref="DocumentLimits"/>. It rejects comments,
+/// trailing commas, duplicate names and unpaired surrogates. Invalid input never causes an exception.
 /// </summary>
 public static class JsonDocumentReader
 {
-    /// <summary>The tree, or the first error with its place.</summary>
+    /// <summary>Returns the tree, or the first error with its location.</summary>
     public static DocumentReading Read(ReadOnlySpan<byte> utf8)
     {
         if (utf8.Length > DocumentLimits.JsonBytesMax) return new DocumentReading(TooLarge(utf8.Length));
@@ -24,12 +24,12 @@ public static class JsonDocumentReader
         }
         catch (JsonException fault)
         {
-            // The framework's reader reports bad syntax only by throwing; this is the one place where it is answered.
+            // Utf8JsonReader reports invalid syntax only by throwing. This is the one place that turns the exception into a result.
             return new DocumentReading(walk.SyntaxError(fault));
         }
     }
 
-    /// <summary>Reads the UTF-8 form of a text.</summary>
+    /// <summary>Parses a string by converting it to UTF-8.</summary>
     internal static DocumentReading ReadText(string text)
     {
         const int OnStackMax = 512;

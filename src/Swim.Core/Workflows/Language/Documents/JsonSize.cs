@@ -2,20 +2,24 @@ using System.Buffers;
 
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>What JSON takes in memory once it is read, told without reading it: a list of small numbers grows fifty times.</summary>
+/// <summary>
+/// Estimates how much memory JSON will take once it is parsed, without parsing it. The length alone is misleading, because a list of small
+/// numbers grows fiftyfold.
+/// </summary>
 public static class JsonSize
 {
-    /// <summary>Bytes of one value or name in a tree, beside its characters.</summary>
+    /// <summary>The memory that one value or name takes in a tree, in addition to its characters.</summary>
     public const int OfValue = 112;
 
     private static readonly SearchValues<byte> Marks = SearchValues.Create("\",:[{"u8);
 
-    /// <summary>An estimate in bytes, for any text.</summary>
+    /// <summary>Returns the estimate in bytes. The text doesn't have to be valid JSON.</summary>
     public static long InMemory(ReadOnlySpan<byte> json)
     {
         var bytes = (2L * json.Length) + OfValue;
         while (json.IndexOfAny(Marks) is >= 0 and var at)
         {
+            // Each comma, colon or opening bracket introduces one value or name. The contents of strings are skipped.
             if (json[at] != '"') bytes += OfValue;
             json = json[at] == '"' ? AfterText(json[(at + 1)..]) : json[(at + 1)..];
         }

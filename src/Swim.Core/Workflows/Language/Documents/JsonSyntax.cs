@@ -6,8 +6,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>
-/// Says in plain words why the framework's reader stopped. <paramref name="start"/> is where the token begins that it did not take,
-/// <paramref name="offset"/> the byte that it stopped at; all before <paramref name="start"/> is good JSON.
+/// Produces a helpful message for a JSON syntax error, by examining the text at which <c>Utf8JsonReader</c> stopped.
+/// <paramref name="start"/> is the offset of the token that the reader rejected, and everything before it is valid JSON.
+/// <paramref name="offset"/> is the exact byte at which the reader stopped.
 /// </summary>
 internal readonly ref partial struct JsonSyntax(ReadOnlySpan<byte> utf8, int start, int offset)
 {
@@ -17,15 +18,15 @@ internal readonly ref partial struct JsonSyntax(ReadOnlySpan<byte> utf8, int sta
     private readonly int _start = start;
     private readonly int _offset = offset;
 
-    /// <summary>The byte to point at: a text that does not end is shown by its beginning.</summary>
+    /// <summary>The offset to report. For an unterminated string, this is the start of the string.</summary>
     public int Place => _offset == _utf8.Length && _start < _offset && _utf8[_start] == '"' ? _start : _offset;
 
-    /// <summary>The message for the user.</summary>
+    /// <summary>Returns the message for the user.</summary>
     public string Explain()
     {
         var start = _start + WhiteSpace(_utf8[_start..]);
         var context = JsonContext.At(_utf8[..start]);
-        // The reader steps back to a comma behind which the document ends.
+        // If the document ends after a comma, the reader steps back to that comma.
         if (context.Open >= 0 && start == _utf8.Length - 1 && _utf8[start] == ',') start++;
         if (start == _utf8.Length) return context.IsEmpty ? "The document is empty." : $"This is not JSON: the document ends here, and the '{(char)_utf8[context.Open]}' of line {LineOf(context.Open)} is not closed. Is its end missing?";
         return context.IsEmpty && Yaml().IsMatch(WordAt(start, WordLengthMax))
@@ -87,7 +88,7 @@ internal readonly ref partial struct JsonSyntax(ReadOnlySpan<byte> utf8, int sta
 
     private int LineOf(int offset) => Math.Max(_utf8[..offset].Count((byte)'\n'), _utf8[..offset].Count((byte)'\r')) + 1;
 
-    // What people would read as one word.
+    // Returns the word at an offset, for quoting in a message. If lengthMax is positive, the text isn't cut at the end of the word.
     private string WordAt(int start, int lengthMax = 0)
     {
         var rest = _utf8[start..Math.Min(_utf8.Length, start + WordLengthMax)];

@@ -3,18 +3,25 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>One pass of the framework's reader over a JSON text, counting lines as it goes.</summary>
+/// <summary>
+/// Builds a <c>DocumentNode</c> tree in one pass of <c>Utf8JsonReader</c>, and tracks the line, column and path for error messages.
+/// <c>JsonDocumentReader</c> creates one instance for each document.
+/// </summary>
 internal ref struct JsonWalk
 {
-    // So few names are searched faster than they are hashed.
+    // Up to this many names, a linear search for duplicates is faster than a hash set.
     private const int FewMembers = 8;
 
     [ThreadStatic]
     private static List<(string? Name, int Index)>? _sparePath;
 
     private readonly ReadOnlySpan<byte> _utf8;
+
+    // The path to the current value. Each step is a member's name, or an array index if the name is null.
     private readonly List<(string? Name, int Index)> _path;
     private Utf8JsonReader _reader;
+
+    // The offset that _line and _column refer to.
     private int _counted;
     private int _line = 1;
     private int _column = 1;
@@ -25,21 +32,26 @@ internal ref struct JsonWalk
         _utf8 = utf8;
         _path = _sparePath ?? [];
         _sparePath = null;
-        // Deeper than our own bound, so that ours is the one that speaks.
+        // The reader's limit is higher than Swim's, so that Swim's own error message is reported.
         _reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = DocumentLimits.DepthMax + 2 });
     }
 
-    /// <summary>Why <see cref="ReadDocument"/> answered null.</summary>
+    /// <summary>The reason why <see cref="ReadDocument"/> returned null.</summary>
     public DocumentError? Error { get; private set; }
 
-    /// <summary>The whole text as one value; null with <see cref="Error"/>, or a <see cref="JsonException"/> on bad syntax.</summary>
+    /// <summary>
+    /// Parses the whole text as one value. Throws <see cref="JsonException"/> for invalid syntax. For any other error, returns null and
+    /// sets <see cref="Error"/>.
+    /// </summary>
     public DocumentNode? ReadDocument()
     {
         _reader.Read();
         var root = ReadValue(0);
         if (root is null) return null;
+
+        // This read throws if anything but white space follows the value.
         _reader.Read();
-        // The path is empty again, and no error will ask for it.
+        // The path is empty again and no error can need it, so the next parser on this thread can reuse the list.
         _sparePath = _path;
         return root;
     }
@@ -126,7 +138,7 @@ internal ref struct JsonWalk
         }
         catch (InvalidOperationException)
         {
-            // An escaped surrogate without its other half: no UTF-8 text can hold it.
+            // The string has an escaped surrogate without its other half, which UTF-8 can't represent.
             Fail(offset, "This string contains half of a surrogate pair (\\uD800 to \\uDFFF): write the character itself.");
             return null;
         }

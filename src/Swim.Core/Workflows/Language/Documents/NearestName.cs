@@ -1,6 +1,6 @@
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>Finds what somebody probably meant, by Levenshtein distance.</summary>
+/// <summary>Finds the name that the author of a typo probably meant, by Levenshtein distance, for "Did you mean" suggestions.</summary>
 public static class NearestName
 {
     private const string Opening = " Did you mean '";
@@ -9,16 +9,19 @@ public static class NearestName
     private const int LengthMax = 128;
     private const int PrefixMin = 3;
 
-    /// <summary>The candidate with the fewest edits, first one on a tie, or the one it begins; null when none is within a third of the length (at least 2 edits).</summary>
+    /// <summary>
+    /// Returns the first candidate that starts with the wrong name, or else the first with the fewest edits. Returns null if every
+    /// candidate needs more edits than a third of the name's length, although two edits are allowed for short names.
+    /// </summary>
     public static string? Of(string wrong, IEnumerable<string> candidates)
     {
         if (wrong.Length > LengthMax) return null;
         string? best = null;
-        // Replacing every character is no resemblance.
+        // A candidate isn't similar if every character has to be replaced.
         var bestDistance = Math.Min(Math.Max(2, wrong.Length / 3) + 1, wrong.Length);
         foreach (var candidate in candidates.Take(CandidatesMax))
         {
-            // "timeout" for "timeout_ms": left unfinished rather than misspelt.
+            // The name is incomplete rather than misspelled, such as "timeout" for "timeout_ms".
             if (wrong.Length >= PrefixMin && candidate.StartsWith(wrong, StringComparison.OrdinalIgnoreCase)) return candidate;
             if (Math.Abs(candidate.Length - wrong.Length) >= bestDistance) continue;
             var distance = Distance(wrong, candidate);
@@ -27,14 +30,14 @@ public static class NearestName
         return best;
     }
 
-    /// <summary>The sentence to append to a message: " Did you mean 'x'?", or nothing.</summary>
+    /// <summary>Returns the sentence " Did you mean 'x'?" to append to a message, or an empty string if no candidate is similar.</summary>
     public static string Suggest(string wrong, IEnumerable<string> candidates) =>
         Asking(Of(wrong, candidates) ?? "");
 
-    /// <summary>The sentence that asks for <paramref name="meant"/>; nothing where that is empty.</summary>
+    /// <summary>Returns the sentence that suggests <paramref name="meant"/>, or an empty string if that is empty.</summary>
     public static string Asking(string meant) => meant.Length > 0 ? Opening + meant + Closing : "";
 
-    /// <summary>The word that <see cref="Suggest"/> put into a message; empty when there is none.</summary>
+    /// <summary>Returns the name that <see cref="Suggest"/> added to a message, or an empty string if there is none.</summary>
     [Obsolete("Use DocumentError.Suggestion, or build the message from a Wording.")]
     public static string SuggestedIn(string message)
     {

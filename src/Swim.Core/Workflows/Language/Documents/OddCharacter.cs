@@ -2,13 +2,16 @@ using System.Text;
 
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>Characters that look like ones of the syntax and are none: they come with text copied from web pages and word processors.</summary>
+/// <summary>
+/// Recognizes Unicode characters that look like spaces or quotes, but aren't valid in JSON or YAML syntax. They come from text that was
+/// copied from web pages and word processors.
+/// </summary>
 public static class OddCharacter
 {
-    /// <summary>True for a space that neither JSON nor YAML takes for one, and for marks of no width.</summary>
+    /// <summary>Returns true for a space that neither JSON nor YAML treats as white space, and for zero-width characters.</summary>
     public static bool IsSpace(char unit) => unit is '\u00A0' or '\u1680' or (>= '\u2000' and <= '\u200D') or '\u202F' or '\u205F' or '\u2060' or '\u3000' or '\uFEFF';
 
-    /// <summary>What to do about <paramref name="unit"/>; null when it is an ordinary character.</summary>
+    /// <summary>Returns advice on how to replace <paramref name="unit"/>, or null if it is an ordinary character.</summary>
     public static string? Advice(Rune unit) => unit.Value switch
     {
         0xA0 => "this is a no-break space (U+00A0), which only looks like a space: replace it with a normal space",

@@ -5,14 +5,18 @@ using System.Text.Unicode;
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>
-/// Turns the bytes of a file into text. UTF-8, UTF-16 and UTF-32 are told by their byte order mark, or without one by where the zeros of the
-/// first characters are (YAML 1.2.2 section 5.2), since JSON and YAML begin with an ASCII character.
+/// Decodes the bytes of a document file, and maps byte offsets to lines and columns. UTF-8, UTF-16 and UTF-32 are detected by their byte
+/// order mark. Without one, the positions of the zero bytes decide (YAML 1.2.2, section 5.2), because JSON and YAML start with an ASCII
+/// character.
 /// </summary>
 public static class TextDecoding
 {
     private static readonly SearchValues<byte> WordEnds = SearchValues.Create(" \t\r\n\"',;:"u8);
 
-    /// <summary>The text without its mark; null with what is wrong and what to do in <paramref name="fault"/>, to stand behind the file's name.</summary>
+    /// <summary>
+    /// Returns the text without its byte order mark. On an error, returns null and sets <paramref name="fault"/> to a message that should
+    /// follow the file's name.
+    /// </summary>
     public static string? Decode(ReadOnlySpan<byte> bytes, out string fault)
     {
         fault = "";
@@ -35,7 +39,7 @@ public static class TextDecoding
         }
     }
 
-    /// <summary>Where the first bytes stand that are no UTF-8; the length where there are none.</summary>
+    /// <summary>Returns the offset of the first byte that isn't valid UTF-8, or the length if all bytes are valid.</summary>
     public static int FirstInvalid(ReadOnlySpan<byte> utf8)
     {
         var at = 0;
@@ -43,7 +47,7 @@ public static class TextDecoding
         return at;
     }
 
-    /// <summary>Line and column, from 1, of a byte. A line ends in \n, \r\n or, on an old Mac, in \r.</summary>
+    /// <summary>Returns the line and column of a byte, starting at 1. A line ends with \n, \r\n or \r.</summary>
     public static (int Line, int Column) PlaceOf(ReadOnlySpan<byte> utf8, int offset)
     {
         var (line, column) = (1, 1);
@@ -51,9 +55,10 @@ public static class TextDecoding
         return (line, column);
     }
 
-    /// <summary>Moves a place on from byte <paramref name="from"/> to <paramref name="to"/>.</summary>
+    /// <summary>Advances a line and column from the offset <paramref name="from"/> to the offset <paramref name="to"/>.</summary>
     internal static void Count(ReadOnlySpan<byte> utf8, int from, int to, ref int line, ref int column)
     {
+        // Skip the leading printable ASCII quickly. In the rest, UTF-8 continuation bytes don't count as columns.
         var plain = utf8[from..to].IndexOfAnyExceptInRange((byte)' ', (byte)'~') is >= 0 and var found ? found : to - from;
         column += plain;
         for (var at = from + plain; at < to; at++)
@@ -73,8 +78,8 @@ public static class TextDecoding
         _ => null,
     };
 
-    // No file says which code page it was saved in. Single characters among Latin letters are Windows-1252 nearly always, and the reader
-    // sees by the word whether they are; for whole words of another script nothing is guessed.
+    // A file doesn't record its code page. Isolated invalid bytes among Latin letters are almost always Windows-1252, and the message
+    // quotes the word so that the user can confirm that. For whole words in another script, no encoding is guessed.
     private static string DescribeInvalid(ReadOnlySpan<byte> bytes)
     {
         var at = FirstInvalid(bytes);

@@ -1,6 +1,9 @@
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>Orders strings as their UTF-8 bytes order, which differs from UTF-16 order only where surrogates meet U+E000 to U+FFFF.</summary>
+/// <summary>
+/// Compares strings in the order of their UTF-8 bytes, which canonical JSON uses for names. This differs from ordinal UTF-16 order only
+/// when a surrogate is compared with U+E000 to U+FFFF.
+/// </summary>
 public sealed class Utf8Order : IComparer<string>
 {
     private Utf8Order()
@@ -19,6 +22,6 @@ public sealed class Utf8Order : IComparer<string>
         return Rank(x[same]).CompareTo(Rank(y[same]));
     }
 
-    // Surrogates stand for code points above U+FFFF, so they go behind all other units.
+    // Surrogates encode code points above U+FFFF, so they sort after all other code units.
     private static int Rank(char unit) => char.IsSurrogate(unit) ? unit + 0x1_0000 : unit;
 }

@@ -1,25 +1,28 @@
 namespace Swim.Core.Workflows.Documents;
 
-/// <summary>A message or a part of one, and the word that somebody probably meant. The question for that word ends the message.</summary>
-/// <param name="Text">Without the question.</param>
-/// <param name="Meant">Empty where nothing is near.</param>
+/// <summary>
+/// An error message, or a part of one, with an optional "Did you mean" suggestion. The suggestion is kept separately so that clients can
+/// use it as data, and is appended when the message is formatted.
+/// </summary>
+/// <param name="Text">The message without the suggestion.</param>
+/// <param name="Meant">The suggested name, or an empty string if there is none.</param>
 public sealed record Wording(string Text, string Meant = "")
 {
-    /// <summary>True where it says nothing.</summary>
+    /// <summary>True if there is neither text nor a suggestion.</summary>
     public bool IsEmpty => Text.Length == 0 && Meant.Length == 0;
 
-    /// <summary>Text that suggests nothing.</summary>
+    /// <summary>Converts text to a message without a suggestion.</summary>
     public static implicit operator Wording(string text) => new(text);
 
-    /// <summary>One after the other; the last one's suggestion counts.</summary>
+    /// <summary>Concatenates two parts. Unless the second part is empty, its suggestion becomes that of the result.</summary>
     public static Wording operator +(Wording first, Wording second) => second.IsEmpty ? first : new($"{first}{second.Text}", second.Meant);
 
-    /// <summary>Only the question for that word; nothing for none.</summary>
+    /// <summary>Creates a part that only suggests the given name. It is empty if there is no name.</summary>
     public static Wording Asking(string? meant) => new("", meant ?? "");
 
-    /// <summary>The question for the candidate that is nearest to a wrong word, if one is near.</summary>
+    /// <summary>Creates a part that suggests the candidate that is most similar to a wrong name, if any is similar.</summary>
     public static Wording Near(string wrong, IEnumerable<string> candidates) => Asking(NearestName.Of(wrong, candidates));
 
-    /// <summary>The whole message.</summary>
+    /// <summary>Returns the whole message, including the suggestion.</summary>
     public override string ToString() => Text + NearestName.Asking(Meant);
 }

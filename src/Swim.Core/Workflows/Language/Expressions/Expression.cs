@@ -5,8 +5,9 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions;
 
 /// <summary>
-/// An expression in CEL, the Common Expression Language, as docs/reference/expressions.md describes it. Immutable. The same variables give
-/// the same result or the same fault on every node.
+/// A parsed expression in CEL, the Common Expression Language, as described in docs/reference/expressions.md. Documents use expressions in
+/// <c>when</c>, <c>until</c> and <c>${{ }}</c>. An expression is immutable, and the same variables produce the same result or error on
+/// every node.
 /// </summary>
 internal sealed class Expression
 {
@@ -14,10 +15,10 @@ internal sealed class Expression
 
     private Expression(Term root, IReadOnlyList<ExpressionVariable> variables) => (_root, Variables) = (root, variables);
 
-    /// <summary>Each variable once, in the order of the text.</summary>
+    /// <summary>The distinct variables that the expression uses, in the order of their first use.</summary>
     public IReadOnlyList<ExpressionVariable> Variables { get; }
 
-    /// <summary>The expression, or null and a sentence that says what is wrong and where.</summary>
+    /// <summary>Parses an expression. On an error, returns null and a message that says what is wrong and where.</summary>
     public static Expression? Parse(string text, out string fault)
     {
         var expression = Read(text, out var why);
@@ -42,7 +43,8 @@ internal sealed class Expression
     }
 
     /// <summary>
-    /// The index of the <c>}}</c> that closes the expression which begins at <paramref name="start"/>; -1 if there is none.
+    /// Returns the index of the <c>}}</c> that closes the embedded expression that starts at <paramref name="start"/>, or -1 if there is
+    /// none. Braces in map literals and strings are skipped.
     /// </summary>
     public static int EndOfEmbedded(ReadOnlySpan<char> text, int start)
     {
@@ -59,7 +61,10 @@ internal sealed class Expression
         return -1;
     }
 
-    /// <summary>The result, or null and the reason. Asks for a variable at most once, and only when its value is needed.</summary>
+    /// <summary>
+    /// Evaluates the expression. On an error, returns null and a message. Each variable is requested at most once, and only if its value is
+    /// needed. <c>onSpent</c> receives the number of steps that were used, even after an error.
+    /// </summary>
     public DocumentNode? Evaluate(
         Func<ExpressionVariable, DocumentNode> variable, out string fault, Action<long>? onSpent = null, Func<long, bool>? mayBuild = null)
     {
@@ -68,6 +73,8 @@ internal sealed class Expression
         {
             var value = evaluation.Of(_root);
             fault = "";
+
+            // If the result is a part of a variable, its existing tree can be returned.
             if (value.Source is { } unchanged) return unchanged;
             var writer = new NodeWriter(evaluation.Budget);
             var result = writer.Write(value);

@@ -1,25 +1,29 @@
 namespace Swim.Core.Workflows.Expressions;
 
 /// <summary>
-/// What an expression may cost. Nodes must agree on these and on all prices in steps: they decide whether a task fails.
+/// The limits on the size and cost of an expression. Evaluation cost is measured in steps. All nodes must use the same limits and the same
+/// cost for each operation, because these decide whether a task fails.
 /// </summary>
 internal static class ExpressionLimits
 {
-    /// <summary>Length of the text in UTF-8.</summary>
+    /// <summary>The maximum length of an expression, in UTF-8 bytes.</summary>
     public const int BytesMax = 4096;
 
-    /// <summary>Brackets of any kind inside each other; recursion over an expression is safe because of it.</summary>
+    /// <summary>The maximum nesting depth of brackets of any kind. It makes recursion over an expression safe.</summary>
     public const int LevelsMax = 32;
 
-    /// <summary>Work of one evaluation.</summary>
+    /// <summary>The maximum number of steps for one evaluation.</summary>
     public const int StepsMax = 10_000_000;
 
-    /// <summary>Work of all evaluations for one value: the arguments of a task, or the outputs of a loop's elements.</summary>
+    /// <summary>
+    /// The maximum number of steps for all evaluations that produce one value, such as a task's arguments or the outputs of a loop's
+    /// elements.
+    /// </summary>
     public const int AllStepsMax = 5 * StepsMax;
 
-    /// <summary>Characters of a regular expression.</summary>
+    /// <summary>The maximum length of a regular expression, in characters.</summary>
     public const int PatternLengthMax = 1024;
 
-    /// <summary>Parts of a regular expression once its repetitions are written out.</summary>
+    /// <summary>The maximum number of parts in a regular expression after its repetitions are expanded.</summary>
     public const int PatternSizeMax = 5000;
 }

@@ -4,13 +4,19 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// Reads the tasks and the output of a workflow or a child. Names that it does not have go to <paramref name="outer"/>, the dependencies
-/// of the task that runs it; without one they are faults.
+/// Reads the body of a workflow or of a child workflow (such as a loop or stage) from a document: its lists of tasks and its output.
+/// References to tasks that the body doesn't contain are added to <paramref name="outer"/>, the dependencies of the task that runs this
+/// child. If that list is null, such references are errors.
 /// </summary>
 internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, ObjectFields fields, List<TaskWait>? outer)
 {
+    // These names are in the order of the Section enum.
     private static readonly string[] Lists = ["tasks", "on_failure", "finally"];
 
+    /// <summary>
+    /// Reads the body. <c>kind</c> is null for a top-level workflow. If <c>readSingleTask</c> is set, it supplies the only task, instead of
+    /// a list in the document.
+    /// </summary>
     public WorkflowDefinition? Read(GroupKind? kind, Func<TaskDraft>? only = null)
     {
         var settings = new GroupSettings(context, fields, outer ?? []);
@@ -40,7 +46,7 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
 
     private static bool Compensates(TaskDraft task) => task.Compensation is not null || task.Flow.Body?.Compensates == true;
 
-    // All that an undo names lies outside, even a task that is called like itself.
+    // Every task that a compensation refers to is outside it, even one with the same ID as the compensation's own task.
     private TaskDraft WithoutWaits(TaskDraft undo)
     {
         outer?.AddRange(undo.Waits);
@@ -63,7 +69,7 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
         if (!fields.TryGet(name, out var field)) return [];
         if (field.Node.Value == "rollback")
         {
-            // That happens by itself.
+            // 'on_failure: rollback' is accepted but adds no tasks, because compensations run automatically.
             if (section != Section.OnFailure || !main.Exists(Compensates))
                 context.Invalid(field, $"'{name}' is a list of tasks. To roll back after a failure, give the tasks 'compensate'.");
             return [];

@@ -3,16 +3,19 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads <c>compensate</c> as the body of a child that has one task.</summary>
+/// <summary>
+/// Reads a task's <c>compensate</c> field, which defines the task that reverses its effect. The compensation is compiled to the body of a
+/// child workflow with a single task.
+/// </summary>
 internal sealed class CompensationReader(ReadingContext context)
 {
-    /// <summary>The ID of that task.</summary>
+    /// <summary>The ID of the compensation's task.</summary>
     public const string TaskId = "undo";
 
     private const int UsualAttempts = 10;
     private static readonly string[] Fields = ["tool", "arguments", "if_unknown", "output", .. TaskReader.Settings];
 
-    /// <summary>The other tasks that it names become inputs of <paramref name="task"/>.</summary>
+    /// <summary>Reads the compensation. Any other tasks that it refers to become dependencies of <paramref name="task"/>.</summary>
     public WorkflowDefinition? Read(TaskDraft task, PlacedNode place, List<TaskWait> waits)
     {
         context.Need(LanguageLevel.OfFailures);

@@ -4,35 +4,44 @@ using Swim.Core.Workflows.Expressions.Syntax;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>A comparison of <c>$STATE[task]</c> with a string.</summary>
+/// <summary>A comparison of <c>$STATE[task]</c> with a string literal in an expression.</summary>
 internal readonly record struct StateTest(string Task, bool IsEqual, string State);
 
-/// <summary>Finds what a well-formed expression says, and its author cannot have meant.</summary>
+/// <summary>
+/// Finds likely mistakes in a syntactically valid expression, such as a misspelled task state or a variable inside quotes. It works on
+/// tokens, and runs when a document is submitted.
+/// </summary>
 internal sealed partial class ExpressionSlips(string text)
 {
     private const string StateMarker = "$STATE[";
 
     private static readonly string[] States = ["SUCCEEDED", "FAILED", "CANCELLED", "SKIPPED"];
 
-    // What may stand beside a comparison without taking one of its sides.
+    // The tokens that can precede and follow a comparison without being part of its operands.
     private static readonly string[] Before = ["(", "[", ",", "&&", "||", "?", ":"];
     private static readonly string[] After = ["", ")", "]", "}", ",", "&&", "||", "?", ":"];
 
     private readonly List<Token> _tokens = Lexer.Read(text);
 
-    /// <summary>Comparisons whose result is always the same. <c>$STATE[a] != ''</c> is a way to wait for a task's end.</summary>
+    /// <summary>
+    /// Returns an error for each comparison whose result is always the same. <c>$STATE[a] != ''</c> is allowed, because it is a way to wait
+    /// for a task to finish.
+    /// </summary>
     public IEnumerable<Wording> Faults() => StateTests().Select(static test => test.State).Except([.. States, ""]).Select(NoState)
         .Concat(Comparisons().Where(static one => HasVariable(one.Left) && one.Right.Kind is TokenKind.String or TokenKind.Number)
             .Select(static one => new Wording(InQuotes(one.Left))));
 
-    /// <summary>Strings that hold a variable. They may be meant as text.</summary>
+    /// <summary>
+    /// Returns a warning for each string literal that contains a variable. It isn't an error, because the text may be intended.
+    /// </summary>
     public IEnumerable<string> Doubts() => _tokens.Where(HasVariable).Select(InQuotes);
 
     public IEnumerable<StateTest> StateTests() => Comparisons()
         .Where(static one => one.Left.Text.StartsWith(StateMarker, StringComparison.Ordinal) && one.Right.Kind == TokenKind.String)
         .Select(static one => new StateTest(one.Left.Text[StateMarker.Length..^1], one.IsEqual, StringLiteral.Read(one.Right)));
 
-    // Those of two single tokens, each both ways round.
+    // Returns the comparisons between two single tokens, with equality tests in both operand orders. 'x in [...]' counts as one comparison
+    // for each item.
     private IEnumerable<(Token Left, bool IsEqual, Token Right)> Comparisons() => Enumerable.Range(0, Math.Max(0, _tokens.Count - 3))
         .Where(at => at == 0 || Before.Contains(_tokens[at - 1].Text)).SelectMany(ComparisonsAt);
 

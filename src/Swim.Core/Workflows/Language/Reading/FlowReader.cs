@@ -4,7 +4,10 @@ using Swim.Core.Workflows.Expressions;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads what a task waits for, on which condition it starts, and until when it repeats.</summary>
+/// <summary>
+/// Reads a task's control flow fields from a document: <c>depends_on</c>, <c>run_if</c>, <c>when</c> and <c>until</c>. Every task that
+/// those fields refer to is added to <c>dependencies</c>.
+/// </summary>
 internal sealed class FlowReader(ReadingContext context, ObjectFields fields, List<TaskWait> waits)
 {
     public TaskFlow Read(TaskDraft task)
@@ -16,7 +19,7 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
         return flow;
     }
 
-    /// <summary>The expression of a condition, which people also write inside <c>${{ }}</c>.</summary>
+    /// <summary>Returns a condition's expression, without the optional <c>${{ }}</c> around it.</summary>
     public static string Bare(DocumentNode condition)
     {
         var text = condition.Kind == DocumentKind.Boolean ? condition.Describe() : condition.Value.Trim();
@@ -34,11 +37,12 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
         return flow with { Rule = StartRule.AnySucceeded, AtLeast = (int?)rule.Integer("at_least", 1, WorkflowLimits.TasksMax) ?? 1 };
     }
 
+    /// <summary>Adds a condition for dependencies in other stages. <c>StageDependencies</c> explains why it is needed.</summary>
     private TaskFlow AcrossStages(TaskFlow flow)
     {
         if (context.Errors.Count > 0 || !fields.TryGet("depends_on", out var field)) return flow;
         if (context.Stages?.ConditionOf(flow.Rule, field) is not { } condition) return flow;
-        // The written one may end with a comment.
+        // The user's condition must come last, because it may end with a comment.
         if (flow.When is { } written) condition = $"!{condition} ? false : {written}";
         ReferenceScan.ReadExpression(context, field, condition, waits);
         return flow with { When = condition };
@@ -54,6 +58,8 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
 
         var named = new List<TaskWait>();
         var until = ReadCondition("until", named);
+
+        // An 'until' condition may read the task's own output, which isn't a dependency.
         waits.AddRange(named.Where(wait => wait.Id != id || wait.IsForState));
         var rounds = (int?)fields.Integer("max_rounds", 1, WorkflowLimits.RoundsMax);
         return flow with { Until = until, Every = fields.Duration("every") ?? flow.Every, MaxRounds = rounds ?? flow.MaxRounds };

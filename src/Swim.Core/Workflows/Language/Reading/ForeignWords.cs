@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Words that other engines and common speech use for fields of this language, so that whoever writes them is told ours.</summary>
+/// <summary>
+/// Maps field names from other workflow engines and everyday language to Swim's own, so that the error for an unknown field can say what to
+/// write instead.
+/// </summary>
 internal static class ForeignWords
 {
     public const string Shell = " To run a program, write tool: \"shell:exec\" and arguments: { argv: [program, argument] }.";
@@ -71,7 +74,10 @@ internal static class ForeignWords
         ("max", "", "limit max_runs"),
         ("", " Write on_limit: cancel_running.", "cancel_in_progress"));
 
-    /// <summary>What to write in place of <paramref name="word"/>, to stand behind a message; null where it is no known word.</summary>
+    /// <summary>
+    /// Returns the hint to append to the error for the unknown field <paramref name="word"/>, or null if there is none. <c>objectName</c>
+    /// identifies the kind of object that contains the field.
+    /// </summary>
     public static Wording? Advice(string what, string word) =>
         (what switch
         {
@@ -82,7 +88,9 @@ internal static class ForeignWords
             _ => OfScheduling,
         }).GetValueOrDefault(word.ToLowerInvariant().Replace('-', '_'));
 
-    /// <summary>The same for the value of a field, given by its letters alone.</summary>
+    /// <summary>
+    /// Returns the hint for an invalid value of a field, or null if there is none. The value must be given without separators.
+    /// </summary>
     public static Wording? ValueAdvice(string field, string letters) => (field, letters.ToLowerInvariant()) switch
     {
         ("complete", "any" or "one" or "race" or "fastest") => Wording.Asking("first"),
@@ -94,6 +102,7 @@ internal static class ForeignWords
         _ => null,
     };
 
+    // Each row has the field to suggest, an extra sentence, and the space-separated words that the row applies to.
     private static Dictionary<string, Wording> Table(params (string Ours, string Note, string Theirs)[] rows) =>
         (from row in rows
          from word in row.Theirs.Split(' ')

@@ -4,12 +4,15 @@ using Swim.Core.Workflows.Expressions;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Compiles loops, nested tasks and stages to tasks that run a child.</summary>
+/// <summary>
+/// Reads the loops, groups and stages of a document. Each is compiled to a single control task that runs a child workflow, so that the
+/// tasks of a workflow never change at run time.
+/// </summary>
 internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
 {
     public static readonly string[] Loops = ["foreach", "matrix", "replicas"];
 
-    /// <summary>The settings of the child as a whole.</summary>
+    /// <summary>The fields that apply to the child workflow as a whole.</summary>
     public static readonly string[] Fields = ["max_concurrency", "timeout", "complete", "aggregate", "fallback"];
 
     public static readonly string[] StageFields =
@@ -17,17 +20,24 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
 
     private enum LoopRollback { Together, Each }
 
-    /// <summary>Of a task that is the body of its own loop, the fields that belong to the loop.</summary>
+    /// <summary>
+    /// Returns the fields that belong to the loop, for a task that has both a loop and its own tool or action. The remaining fields apply
+    /// to each element.
+    /// </summary>
     public static IEnumerable<string> OuterFields(ObjectFields task, string loop)
     {
         List<string> outer = ["depends_on", "run_if", "rollback", .. Loops, .. Fields];
         var named = Expression.Parse(FlowReader.Bare(task.PlaceOf("when").Node), out _)?.Variables ?? [];
+
+        // A 'when' that uses $ITEM or $INDEX applies to each element.
         if (loop == "replicas" || !named.Any(static variable => variable.Name is Variables.Item or Variables.Index)) outer.Add("when");
+
+        // 'output: json' is an option of shell:exec, and not the loop's output.
         if (!task.PlaceOf("output").Node.Value.Equals("json", StringComparison.OrdinalIgnoreCase)) outer.Add("output");
         return outer;
     }
 
-    /// <summary>False after reporting where one more child would lie too deep.</summary>
+    /// <summary>Returns true if another child workflow may be nested here. Otherwise, reports an error and returns false.</summary>
     public static bool MayNest(ReadingContext context, PlacedNode place)
     {
         if (context.Depth < WorkflowLimits.NestingMax) return true;
@@ -36,7 +46,7 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
         return false;
     }
 
-    /// <summary><paramref name="only"/> reads the one task of a body that has no list of them.</summary>
+    /// <summary>Reads a loop or group. If the body has no list of tasks, <paramref name="only"/> reads its single task.</summary>
     public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskWait> waits, Func<TaskDraft>? only = null)
     {
         var loop = Array.Find(Loops, fields.Has);
@@ -67,7 +77,8 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
         return stage with { Flow = new FlowReader(context, fields, waits).Read(stage) };
     }
 
-    // Each element becomes one task, which runs the body of the loop as a child.
+    // With 'rollback: each', every element becomes one task that runs the loop's body as a separate child, so that it can roll back by
+    // itself.
     private TaskDraft ReadSaga(string? id, ObjectFields fields, Func<TaskDraft>? only)
     {
         context.Need(LanguageLevel.OfFailures);

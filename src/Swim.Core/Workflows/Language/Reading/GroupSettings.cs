@@ -5,7 +5,10 @@ using Swim.Core.Workflows.Expressions.Functions;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads when a child is complete, and what its parent gets.</summary>
+/// <summary>
+/// Reads the settings of a loop, group or stage, which determine when its child workflow is complete and which result the parent's task
+/// receives. Tasks that the settings refer to are added to <c>outerDependencies</c>.
+/// </summary>
 internal sealed class GroupSettings(ReadingContext context, ObjectFields fields, List<TaskWait> outer)
 {
     private const int LimitedDefault = 10;
@@ -15,9 +18,10 @@ internal sealed class GroupSettings(ReadingContext context, ObjectFields fields,
 
     private enum Parallelism { Full, Limited, Sequential }
 
+    // These values must match the first values of CompletionRule, to which they are cast.
     private enum Word { All, First, Majority }
 
-    /// <summary>The limit of a stage that gives no number; 0 for none.</summary>
+    /// <summary>The concurrency limit of a stage that has no <c>max_concurrency</c>, or 0 for no limit.</summary>
     public int UsualConcurrency => fields.Choice<Parallelism>("parallelism") == Parallelism.Limited ? LimitedDefault : 0;
 
     public TaskGroup Read(GroupKind kind)
@@ -27,6 +31,8 @@ internal sealed class GroupSettings(ReadingContext context, ObjectFields fields,
         if (parallelism is Parallelism.Full or Parallelism.Sequential)
             fields.Refuse(["max_concurrency"], "goes with 'parallelism: limited': change one of them.");
         if (kind == GroupKind.Tasks) fields.OneOf(["output", "aggregate"]);
+
+        // A bare function name such as 'aggregate: sum' would be literal text, which is certainly a mistake.
         if (!context.Options.IsStored && fields.TryGet("aggregate", out var word) && FunctionTable.Find(word.Node.Value) is { } function)
             ReferenceScan.RefuseBare(context, word, $"{function.Name}($RESULTS)");
         return new TaskGroup(kind)

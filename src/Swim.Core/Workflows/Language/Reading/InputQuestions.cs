@@ -4,31 +4,33 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// What the reading of a document has asked of its input. Another input that gives the same answers gives the same definition, so the
-/// document need not be read for it again. Of any thread once the reading is over.
+/// Records which paths in a workflow's input were examined while its document was validated, and what was found there. Another input with
+/// the same types at those paths produces the same definition, so a cached definition can be reused for it. An instance is thread-safe once
+/// validation has finished.
 /// </summary>
 public sealed class InputQuestions
 {
+    // For each path, the number of steps that exist in the input, and the type of the value that they lead to.
     private readonly List<(IReadOnlyList<string> Path, int Steps, string Kind)> _asked = [];
     private bool _isIndirect;
 
     internal int Count => _asked.Count;
 
-    /// <summary>The reading has followed that path into the input.</summary>
+    /// <summary>Records that the reader has followed this path into the input.</summary>
     internal void Note(RunInput input, IReadOnlyList<string> path)
     {
         var (steps, kind) = Follow(input.Value, path);
         _asked.Add((path, steps, kind));
     }
 
-    /// <summary>The reading has come to the input through the output of a task.</summary>
+    /// <summary>Records that the reader has reached the input through a task's output. The definition can then never be reused.</summary>
     internal void NoteIndirect() => _isIndirect = true;
 
-    /// <summary>True where the reading would have come to the same with this input.</summary>
+    /// <summary>Returns true if the document would produce the same definition with this input.</summary>
     public bool AreAnsweredAlikeBy(RunInput input) =>
         !_isIndirect && _asked.TrueForAll(one => Follow(input.Value, one.Path) == (one.Steps, one.Kind));
 
-    /// <summary>Tells the same for an input as it was parsed, which is null if there is none.</summary>
+    /// <summary>Performs the same check on a parsed document, which is null if there is no input.</summary>
     internal bool AreAnsweredAlikeBy(DocumentNode? input)
     {
         foreach (var (path, steps, kind) in _asked)

@@ -4,19 +4,24 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>What a submitted document and its input tell of the values that references point into, before anything runs.</summary>
+/// <summary>
+/// Infers the shapes of the values that references point into, from a submitted document and its input, before anything runs. Validation
+/// uses it to reject paths that can never exist. Each body has its own instance, which falls back to that of the enclosing body.
+/// </summary>
 internal sealed class KnownValues
 {
-    // A task may hand on another's output. Further back than this nothing is known.
+    // A task such as builtin:echo can pass on another task's output. The shape is unknown beyond this many such hops.
     private const int HandedOnMax = 16;
 
     private readonly Dictionary<string, DocumentNode> _tasks = new(StringComparer.Ordinal);
+
+    // The 'value' arguments of the tasks that return that argument.
     private readonly Dictionary<string, JsonNode?> _answers = new(StringComparer.Ordinal);
     private readonly Dictionary<int, Dictionary<string, ValueShape>> _shapes = [];
     private readonly RunInput? _input;
     private readonly KnownValues? _outer;
 
-    /// <summary>Of the list of tasks as it is written, and the input where it is known.</summary>
+    /// <summary>Creates an instance for a list of tasks as they were written. The input is null if it isn't known.</summary>
     public KnownValues(IEnumerable<DocumentNode> tasks, RunInput? input, KnownValues? outer)
     {
         (_input, _outer) = (input, outer);
@@ -26,14 +31,14 @@ internal sealed class KnownValues
         }
     }
 
-    /// <summary>True when the document has a task of that id.</summary>
+    /// <summary>Returns true if this body or an enclosing one has a task with this ID.</summary>
     public bool HasTask(string id) => _tasks.ContainsKey(id) || _outer?.HasTask(id) == true;
 
-    /// <summary>True for a path into the <c>json</c> that HTTP tools give: older nodes do not.</summary>
+    /// <summary>Returns true for a path into the <c>json</c> property of an HTTP task's output, which older nodes don't provide.</summary>
     public bool IsJsonOfTool(ValueReference reference) => reference.Steps is ["json", ..]
         && Member(_tasks.GetValueOrDefault(reference.Task), "tool")?.Value is ToolCatalog.HttpGet or ToolCatalog.HttpPost;
 
-    /// <summary>True when the input is known and has a member of that name.</summary>
+    /// <summary>Returns true if the input is known and has a member with this name.</summary>
     public bool HasField(string name)
     {
         _input?.Questions?.Note(_input, []);
@@ -41,7 +46,7 @@ internal sealed class KnownValues
         return _input?.Value is JsonObject members && members.ContainsKey(name);
     }
 
-    /// <summary>Goes along the path as far as something can be there.</summary>
+    /// <summary>Follows a reference's path for as long as a value can exist.</summary>
     public PathEnd Follow(ValueReference reference) => Follow(reference, 0);
 
     private PathEnd Follow(ValueReference reference, int handedOn)
@@ -72,7 +77,7 @@ internal sealed class KnownValues
         return ValueShape.Of(value, text => ShapeOf(text, handedOn + 1));
     }
 
-    // Each step of a path may lead to another path: without a memory that takes steps to the power of HandedOnMax.
+    // Each step of a path can lead to another reference. Without this cache, the work would be exponential in HopsMax.
     private ValueShape ShapeOf(string text, int handedOn)
     {
         if (!_shapes.TryGetValue(handedOn, out var known)) _shapes[handedOn] = known = new(ReferenceEqualityComparer.Instance);
@@ -81,6 +86,7 @@ internal sealed class KnownValues
 
     private ValueShape FindShape(string text, int handedOn)
     {
+        // A string that starts like an expression or a variable can have any type.
         if (!ValueReference.Begins(text, out _)) return text is ['$', '{' or 'I' or 'E', ..] ? ValueShape.Unknown : ValueShape.Text;
         if (ValueReference.Parse(text, out var length, out _, asSubmitted: true) is not { } whole) return ValueShape.Unknown;
         if (length < text.Length) return ValueShape.Text;
@@ -90,8 +96,8 @@ internal sealed class KnownValues
     private static DocumentNode? Member(DocumentNode? node, string name) => node?.Find(name);
 }
 
-/// <summary>Where a path leads.</summary>
-/// <param name="IsThere">False: nothing can ever be there.</param>
-/// <param name="Steps">How many steps lead to something.</param>
-/// <param name="Shape">What they lead to.</param>
+/// <summary>The result of following a reference's path through the known shapes.</summary>
+/// <param name="IsThere">False if no value can ever exist at the path.</param>
+/// <param name="Steps">The number of steps that can lead to a value.</param>
+/// <param name="Shape">The shape of the value after those steps.</param>
 internal readonly record struct PathEnd(bool IsThere, int Steps, ValueShape Shape);

@@ -2,7 +2,9 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads <c>concurrency</c> and <c>rate</c> of a task. A limit without a key has the task's tool for its key.</summary>
+/// <summary>
+/// Reads a task's <c>concurrency</c> and <c>rate</c> fields. A limit without a key uses the name of the task's tool as its key.
+/// </summary>
 internal sealed class LimitReader(ReadingContext context, SchedulingReader keys, string tool)
 {
     private const int OfKindMax = 8;
@@ -23,7 +25,7 @@ internal sealed class LimitReader(ReadingContext context, SchedulingReader keys,
     private Limit ReadConcurrency(PlacedNode place)
     {
         var one = new Limit(tool, 1, TimeSpan.Zero, OnLimit.Queue);
-        // A number could be meant as the key or as the limit.
+        // A bare number is rejected, because it could mean either the key or the limit.
         if (place.Kind == DocumentKind.Number || (place.Kind == DocumentKind.Text && place.Node.Value.All(char.IsAsciiDigit)))
             context.Invalid(place, "'concurrency' is a key, or an object: write concurrency: { key: database, max: 4 }.");
         if (place.Kind != DocumentKind.Map) return one with { Key = keys.Key(place) };

@@ -3,7 +3,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads <c>foreach</c>, <c>matrix</c> or <c>replicas</c> as the arguments of the task that runs the loop.</summary>
+/// <summary>
+/// Reads <c>foreach</c>, <c>matrix</c> or <c>replicas</c>, and converts it to the arguments of the control task that runs the loop. Tasks
+/// that the lists refer to are added to <c>dependencies</c>.
+/// </summary>
 internal sealed class LoopReader(ReadingContext context, List<TaskWait> waits)
 {
     private const int AxesMax = 16;
@@ -28,7 +31,7 @@ internal sealed class LoopReader(ReadingContext context, List<TaskWait> waits)
         return value;
     }
 
-    // A list of pairs, since the stored form of an object has no order.
+    // The axes are stored as a list of [name, values] pairs, because a canonical object loses the order of its members.
     private JsonObject ReadMatrix(PlacedNode place)
     {
         var axes = place.Node.Members.Where(static member => member.Name != "exclude").ToList();
@@ -44,7 +47,7 @@ internal sealed class LoopReader(ReadingContext context, List<TaskWait> waits)
     {
         var place = matrix.Member(axis);
         if (axis.Name == "include") context.Unimplemented(matrix.NameOf(axis), "'include'", "list the combinations in 'foreach'");
-        // Version 3.10 is not 3.1.
+        // Reject a number whose spelling would change, because version 3.10 isn't version 3.1.
         if (axis.Value.Items.FirstOrDefault(static item => item.Value != item.Written) is { } number)
             context.Invalid(
                 new PlacedNode(number, place.Path), $"The number {number.Written} would become {number.Value}: put it in quotes.");

@@ -2,13 +2,19 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads <c>replay</c>, which makes a task a workflow method, and refuses what cannot go with it.</summary>
+/// <summary>
+/// Reads a task's <c>replay</c> field, which marks its tool as a workflow method (C# code that is replayed from a journal). It also rejects
+/// the features that can't be combined with a workflow method.
+/// </summary>
 internal static class MethodReader
 {
     private static readonly string[] Allowed =
         ["id", "tool", "arguments", "depends_on", "timeout_ms", "priority", "fairness", "capabilities", "placement", "replay"];
 
-    /// <summary>True where a task with <c>run</c> or <c>replay</c> may have <c>compensate</c>.</summary>
+    /// <summary>
+    /// Returns true if a task with <c>run</c> or <c>replay</c> may have <c>compensate</c> here. Only the calls that a workflow method makes
+    /// can use that.
+    /// </summary>
     public static bool MayUndoWorkflow(ReadingContext context) => context.Options.IsStored || context is { Options.IsStep: true, Depth: 0 };
 
     public static bool ReadMark(ReadingContext context, ObjectFields task)
@@ -20,7 +26,10 @@ internal static class MethodReader
         return true;
     }
 
-    /// <summary>Marks a document as a workflow method. Its run is always a saga, because any step may have an undo.</summary>
+    /// <summary>
+    /// If the body has a task with <c>replay</c>, validates the body and marks it as a workflow method. Such a run is always a saga,
+    /// because any step may have a compensation.
+    /// </summary>
     public static WorkflowDefinition Complete(ReadingContext context, PlacedNode place, WorkflowDefinition body)
     {
         if (context.Level < LanguageLevel.OfMethods || !body.AllTasks.Any(static task => task.IsReplayed)) return body;

@@ -4,17 +4,18 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// What is meant as a reference and is none: <c>$OUTPUT.a.x</c>, <c>$Output[a]</c>, <c>${OUTPUT[a].x}</c>, or as other engines write it,
-/// <c>{{ tasks.a.outputs.x }}</c>. Only what names a task of the document or a member of the input counts: programs have such text of their own.
+/// Detects text that was meant as a reference but has the wrong syntax, such as <c>$OUTPUT.a.x</c>, <c>$Output[a]</c>,
+/// <c>${OUTPUT[a].x}</c>, or another engine's <c>{{ tasks.a.outputs.x }}</c>. The text counts only if it names a task of the document or a
+/// member of the input, because scripts can contain similar text of their own.
 /// </summary>
-/// <param name="Length">How many characters belong to it.</param>
-/// <param name="Fault">What is wrong, and the right spelling.</param>
+/// <param name="Length">The number of characters in the misspelled reference.</param>
+/// <param name="Fault">The error message, which includes the correct spelling.</param>
 internal sealed partial record MisspeltReference(int Length, string Fault)
 {
     private const int WordMin = 5;
     private static readonly string[] Markers = ["OUTPUT", "INPUT"];
 
-    /// <summary>The one that begins at <paramref name="at"/>; null when none does.</summary>
+    /// <summary>Returns the misspelled reference that starts at <paramref name="at"/>, or null if there is none.</summary>
     public static MisspeltReference? At(string text, int at, KnownValues values)
     {
         if (Bare().Match(text, at) is { Success: true } bare) return OfBare(text, bare, values);
@@ -23,14 +24,16 @@ internal sealed partial record MisspeltReference(int Length, string Fault)
             : null;
     }
 
-    /// <summary>The one in a marker that is right, <c>$OUTPUT['a']</c>; null when there is none.</summary>
+    /// <summary>
+    /// Returns the misspelled reference if the marker is correct but the ID is quoted, as in <c>$OUTPUT['a']</c>. Returns null otherwise.
+    /// </summary>
     public static MisspeltReference? InMarker(string text, int at, KnownValues values) =>
         Quoted().Match(text, at) is { Success: true } quoted ? OfBare(text, quoted, values) : null;
 
     private static MisspeltReference? OfBare(string text, Match word, KnownValues values)
     {
         var name = word.Groups["word"].Value;
-        // Variables that other programs have: of scripts, of jq, of PHP.
+        // $output and $input are common variables in shell scripts, jq and PHP.
         if (name is "output" or "input" || name.Length < WordMin || NearestName.Of(name, Markers) is not { } marker) return null;
         var path = text.AsSpan(word.Index + word.Length);
         var meant = marker == "OUTPUT" ? Output(path, values, out var length) : Input(path, values, out length);
@@ -51,7 +54,7 @@ internal sealed partial record MisspeltReference(int Length, string Fault)
         return OutputOfTask().Match(path) is { Success: true } task && values.HasTask(task.Groups["id"].Value) ? new ValueReference(task.Groups["id"].Value, []) : null;
     }
 
-    // ".a.x", "[a].x", "['a'].x": the longest id that is there, since ids may have dots.
+    // Interprets ".a.x", "[a].x" or "['a'].x". IDs can contain dots, so the longest ID that exists is used.
     private static ValueReference? Output(ReadOnlySpan<char> path, KnownValues values, out int length)
     {
         length = path.Length - path.TrimStart(".[ '\"").Length;
@@ -73,6 +76,7 @@ internal sealed partial record MisspeltReference(int Length, string Fault)
         return WithPath(ValueReference.InputMarker, path, values, ref length) is { Steps: [var name, ..] } meant && values.HasField(name) ? meant : null;
     }
 
+    /// <summary>Builds the intended reference from a correct marker and as much of the path as can exist.</summary>
     private static ValueReference? WithPath(string marker, ReadOnlySpan<char> path, KnownValues values, ref int length)
     {
         const int PathMax = 1_000;

@@ -8,9 +8,9 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// The known fields of one object of the language. Field names are snake_case; their camelCase spelling is the same field.
-/// A field that is null counts as left out. Whatever is unknown, doubled or of the wrong type is reported to the context; in a stored
-/// document what is unknown is passed over.
+/// Gives typed access to the fields of one object in a workflow document, such as a task or its <c>retry</c> settings. Field names are
+/// snake_case, but camelCase is accepted too, and a null field counts as missing. Unknown, duplicate and mistyped fields are reported to
+/// the <c>ReadingContext</c>, except that unknown fields in a stored document are ignored.
 /// </summary>
 internal sealed class ObjectFields
 {
@@ -19,10 +19,13 @@ internal sealed class ObjectFields
 
     private ObjectFields(ReadingContext context, PlacedNode place) => (_context, Place) = (context, place);
 
-    /// <summary>The object itself.</summary>
+    /// <summary>The object itself, with its location in the document.</summary>
     public PlacedNode Place { get; }
 
-    /// <summary>The fields of <paramref name="place"/>; null after reporting when it is not an object. <paramref name="what"/> names it in messages.</summary>
+    /// <summary>
+    /// Reads the fields of <paramref name="place"/>. If it isn't an object, reports an error and returns null. <paramref name="what"/>
+    /// describes the object in messages.
+    /// </summary>
     public static ObjectFields? Of(ReadingContext context, PlacedNode place, string what, IReadOnlyList<string> known)
     {
         if (place.Kind != DocumentKind.Map)
@@ -35,18 +38,18 @@ internal sealed class ObjectFields
         return fields;
     }
 
-    /// <summary>The field, unless it is left out.</summary>
+    /// <summary>Gets a field, unless it is missing or null.</summary>
     public bool TryGet(string name, out PlacedNode field) => _fields.TryGetValue(name, out field) && field.Kind != DocumentKind.Null;
 
-    /// <summary>As <see cref="TryGet"/>, where null is a value too.</summary>
+    /// <summary>Gets a field like <see cref="TryGet"/>, but also if its value is null.</summary>
     public bool TryGetEvenNull(string name, out PlacedNode field) => _fields.TryGetValue(name, out field);
 
     public bool Has(string name) => TryGet(name, out _);
 
-    /// <summary>Where a field stands; the object where it is left out.</summary>
+    /// <summary>Returns a field with its location, or the object itself if the field is missing.</summary>
     public PlacedNode PlaceOf(string name) => TryGet(name, out var field) ? field : Place;
 
-    /// <summary>Moves fields to another set, of the same object.</summary>
+    /// <summary>Removes the given fields, and returns them as a separate set for the same object.</summary>
     public ObjectFields Split(IEnumerable<string> names)
     {
         var split = new ObjectFields(_context, Place);
@@ -58,7 +61,7 @@ internal sealed class ObjectFields
         return split;
     }
 
-    /// <summary>Takes the fields that it lacks from others.</summary>
+    /// <summary>Copies the missing fields from the defaults.</summary>
     public void Complete(ObjectFields? defaults)
     {
         foreach (var (name, field) in defaults?._fields.Where(one => !Has(one.Key)) ?? [])
@@ -68,13 +71,17 @@ internal sealed class ObjectFields
         }
     }
 
-    /// <summary>Reports those of the fields that are there. <paramref name="why"/> follows the name.</summary>
+    /// <summary>
+    /// Reports an error for each of the given fields that is present. The message is the field's name followed by <paramref name="why"/>.
+    /// </summary>
     public void Refuse(IEnumerable<string> names, Wording why)
     {
         foreach (var name in names.Where(Has)) _context.Invalid(_fields[name], $"'{name}' " + why);
     }
 
-    /// <summary>The one of the fields that is there; null for none. Further ones are reported.</summary>
+    /// <summary>
+    /// Returns the first of several mutually exclusive fields that is present, or null if there is none. Any others are reported as errors.
+    /// </summary>
     public string? OneOf(string[] names)
     {
         if (Array.Find(names, Has) is not { } first) return null;
@@ -83,7 +90,7 @@ internal sealed class ObjectFields
         return first;
     }
 
-    /// <summary>A time with a unit, in whole milliseconds; null when left out or wrong.</summary>
+    /// <summary>Reads a duration with a unit, truncated to whole milliseconds. Returns null if it is missing or invalid.</summary>
     public TimeSpan? Duration(string name)
     {
         if (!TryGet(name, out var field)) return null;
@@ -91,7 +98,7 @@ internal sealed class ObjectFields
         return WaitTerms.LengthOf(field.Node.Value) is { } time ? TimeSpan.FromMilliseconds((long)time.TotalMilliseconds) : null;
     }
 
-    /// <summary>The limit of a workflow or a child; null when left out.</summary>
+    /// <summary>Reads the <c>timeout</c> of a workflow or child workflow. Returns null if it is missing.</summary>
     public TimeSpan? Timeout()
     {
         var timeout = Duration("timeout");
@@ -99,7 +106,7 @@ internal sealed class ObjectFields
         return timeout;
     }
 
-    /// <summary>A string; null when left out or wrong.</summary>
+    /// <summary>Reads a string. Returns null if it is missing or invalid.</summary>
     public string? Text(string name)
     {
         if (!TryGet(name, out var field)) return null;
@@ -108,7 +115,10 @@ internal sealed class ObjectFields
         return null;
     }
 
-    /// <summary>One of a few words, in any letter case and with '-' or '_'; null when left out or wrong.</summary>
+    /// <summary>
+    /// Reads an enum value, ignoring case, spaces, hyphens and underscores. Returns null if it is missing or invalid. <c>otherForms</c> is
+    /// appended to the list of choices in the error message.
+    /// </summary>
     public T? Choice<T>(string name, string others = "")
         where T : struct, Enum
     {
@@ -122,7 +132,10 @@ internal sealed class ObjectFields
         return null;
     }
 
-    /// <summary>Names of capabilities, in ordinal order and separated by spaces; null when left out or wrong.</summary>
+    /// <summary>
+    /// Reads a list of capabilities, and returns them in ordinal order, separated by spaces. Returns null if the field is missing or
+    /// invalid.
+    /// </summary>
     public string? Capabilities(string name)
     {
         if (!TryGet(name, out var field)) return null;
@@ -134,7 +147,7 @@ internal sealed class ObjectFields
         return null;
     }
 
-    /// <summary>A boolean; null when left out or wrong.</summary>
+    /// <summary>Reads a Boolean. Returns null if it is missing or invalid.</summary>
     public bool? Boolean(string name)
     {
         if (!TryGet(name, out var field)) return null;
@@ -143,7 +156,7 @@ internal sealed class ObjectFields
         return null;
     }
 
-    /// <summary>A whole number between the bounds; null when left out or wrong.</summary>
+    /// <summary>Reads an integer within inclusive bounds. Returns null if it is missing or invalid.</summary>
     public long? Integer(string name, long min, long max)
     {
         if (!TryGet(name, out var field)) return null;
@@ -160,7 +173,9 @@ internal sealed class ObjectFields
         return null;
     }
 
-    /// <summary>A time: a number of milliseconds, or a text such as <c>30s</c>. Null when left out or wrong.</summary>
+    /// <summary>
+    /// Reads a duration that is either a number of milliseconds or a string such as <c>30s</c>. Returns null if it is missing or invalid.
+    /// </summary>
     public TimeSpan? Milliseconds(string name, long min, TimeSpan max)
     {
         if (!TryGet(name, out var field) || Unquoted(field).Kind != DocumentKind.Text)
@@ -172,15 +187,15 @@ internal sealed class ObjectFields
     }
 
     /// <summary>
-    /// The number or boolean that a setting has in quotes; else the setting as it is. The canonical form has no such quotes, so this
-    /// needs no language level, and all releases judge a stored document alike.
+    /// Converts a quoted number or Boolean to that type, and returns any other value unchanged. The canonical form never has such quotes,
+    /// so this leniency needs no language level, and all releases read a stored document the same way.
     /// </summary>
     public PlacedNode Unquoted(PlacedNode field)
     {
         var node = field.Node;
         if (node.Kind != DocumentKind.Text || _context.Options.IsStored) return field;
         if (bool.TryParse(node.Value, out var truth)) return field with { Node = DocumentNode.Boolean(truth, node.Line, node.Column) };
-        // Only digits count, since "1.000" is a thousand to many.
+        // Only plain digits are accepted, because many people write a thousand as "1.000".
         return long.TryParse(node.Value.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? field with { Node = DocumentNode.Number(number.ToString(CultureInfo.InvariantCulture), node.Line, node.Column) }
             : field;
@@ -189,7 +204,7 @@ internal sealed class ObjectFields
     private void Add(DocumentMember member, string what, IReadOnlyList<string> known)
     {
         var name = known.Contains(member.Name) ? member.Name : ToSnakeCase(member.Name);
-        // Fields that only the stored form has.
+        // Names that start with $ exist only in the stored form.
         if (_context.Options.IsStored && name.StartsWith('$')) _fields[name] = Place.Member(member);
         if (!known.Contains(name) && _context.Options.IsStored) return;
         if (!known.Contains(name))
@@ -203,7 +218,7 @@ internal sealed class ObjectFields
         ForeignWords.Advice(what, wrong)
         ?? (Wording.Near(wrong, known) is { IsEmpty: false } meant ? meant : $" Remove it; the fields are {string.Join(", ", known)}.");
 
-    // YAML takes "id:a" for text, and so it does where the space after the colon is no ordinary one.
+    // YAML reads "id:a" as a string, and does the same if the space after the colon isn't an ordinary space.
     private static string HowToBeAnObject(DocumentNode node)
     {
         var colon = node.Kind == DocumentKind.Text ? node.Value.IndexOf(':', StringComparison.Ordinal) : -1;

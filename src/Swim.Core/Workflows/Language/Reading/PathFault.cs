@@ -2,14 +2,16 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Says why nothing can be at the end of a path, and what was probably meant.</summary>
+/// <summary>
+/// Builds the error message for a reference whose path can never exist, with a suggestion of what the author probably meant.
+/// </summary>
 internal static class PathFault
 {
     private const int NamesShownMax = 10;
 
     /// <summary>
-    /// One or two sentences about <paramref name="reference"/>, which leads no further than <paramref name="end"/>. It stands in
-    /// the string <paramref name="written"/>.
+    /// Returns the message for <paramref name="reference"/>, whose path is valid only as far as <paramref name="end"/>.
+    /// <paramref name="written"/> is the string that contains the reference.
     /// </summary>
     public static Wording Describe(string written, ValueReference reference, PathEnd end)
     {
@@ -28,12 +30,13 @@ internal static class PathFault
     private static Wording Advice(string step, ValueShape shape) =>
         step == "json" && shape.Names.Contains("stdout") ? " Add 'output: json' to that task." : Wording.Near(step, shape.Names);
 
-    // "stdout-1" and "stdout件" begin with a name that is there; "stdoutt" is a slip.
+    // "stdout-1" and "stdout件" are probably an existing name followed by literal text, whereas "stdoutt" is a typo.
     private static bool IsBegunBy(string step, string name) =>
         name.Length > 0 && step.Length > name.Length && step.StartsWith(name, StringComparison.Ordinal) && !char.IsAsciiLetterOrDigit(step[name.Length]);
 
     private static string After(ValueReference reference, int steps) => "." + string.Join('.', reference.Steps.Skip(steps));
 
+    /// <summary>Suggests an expression that ends the path before the literal text.</summary>
     private static string Join(ValueReference sound, string tail)
     {
         var value = (sound with { Steps = [] }).ToShown() + string.Concat(sound.Steps.Select(InExpression));
@@ -41,7 +44,7 @@ internal static class PathFault
         return $"If '{text}' is text, write \"${{{{ {DocumentPath.Shorten(value)} }}}}{text}\".";
     }
 
-    // In an expression "a-b" is a difference.
+    // A name such as "a-b" needs brackets, because in an expression it would be a subtraction.
     private static string InExpression(string step) => step switch
     {
         [_, ..] when step.All(char.IsAsciiDigit) => $"[{step}]",

@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>The options of one reading and the errors found so far.</summary>
+/// <summary>
+/// The state that all readers share while one workflow document is validated: the options, the errors so far, the variables in scope, and
+/// the language level (feature version) that the document needs. A document that is included with <c>run</c> gets its own context.
+/// </summary>
 internal sealed class ReadingContext(ReaderOptions options)
 {
     private readonly List<DocumentError> _errors = [];
@@ -11,34 +14,36 @@ internal sealed class ReadingContext(ReaderOptions options)
 
     public ReaderOptions Options { get; } = options;
 
-    /// <summary>What references may point into; null for a document that is stored, whose references have been judged.</summary>
+    /// <summary>
+    /// The shapes of the values that references can point into. It is null for a stored document, whose references were already validated.
+    /// </summary>
     public KnownValues? Known { get; set; }
 
     public Scope Scope { get; private set; }
 
-    /// <summary>Shared with the documents that it runs.</summary>
+    /// <summary>The limit on the work of reading, which is shared with included documents.</summary>
     public ReadingWork Work { get; init; } = new();
 
-    /// <summary>How many children lie around what is being read.</summary>
+    /// <summary>The number of child workflows that enclose the part being read.</summary>
     public int Depth { get; set; }
 
     public StageLinks? Stages { get; set; }
 
     public bool HasStages => Stages is not null;
 
-    /// <summary>The document's path from the submitted one; empty for that itself.</summary>
+    /// <summary>The document's path relative to the submitted document. It is empty for the submitted document itself.</summary>
     public string File { get; init; } = "";
 
-    /// <summary>The reading of the document that runs this one; null for the submitted one.</summary>
+    /// <summary>The context of the document that includes this one, or null for the submitted document.</summary>
     public ReadingContext? Caller { get; init; }
 
-    /// <summary>True where that file is being read, here or by a caller.</summary>
+    /// <summary>Returns true if this context or a caller is already reading that included file, which would be a cycle.</summary>
     public bool IsInside(string file) => Caller is not null && (File == file || Caller.IsInside(file));
 
     /// <summary>The consistency of the submitted document, which its children share.</summary>
     public WorkflowConsistency Consistency { get; set; }
 
-    /// <summary>Reads something in a wider scope.</summary>
+    /// <summary>Calls <c>read</c> with additional scope flags, and restores the scope afterward.</summary>
     public T With<T>(Scope more, Func<T> read)
     {
         var outer = Scope;
@@ -50,29 +55,34 @@ internal sealed class ReadingContext(ReaderOptions options)
 
     public IReadOnlyList<DocumentError> Errors => _errors;
 
-    /// <summary>The language level that the document needs, by what was read so far.</summary>
+    /// <summary>The language level that the document needs, based on what has been read so far.</summary>
     public int Level { get; private set; }
 
-    /// <summary>Something that is there from that level on was read.</summary>
+    /// <summary>Records that the document uses a feature of the given language level.</summary>
     public void Need(int level) => Level = Math.Max(Level, level);
 
-    /// <summary>As <see cref="WorkflowDefinition.MembersLevel"/>, by what was read so far.</summary>
+    /// <summary>The value for <see cref="WorkflowDefinition.MembersLevel"/>, based on what has been read so far.</summary>
     public int MembersLevel { get; private set; }
 
-    /// <summary>Something was read that every level accepts, but that has a value only from that level on.</summary>
+    /// <summary>
+    /// Records that the document uses something that every level accepts, but that has a value only from the given level on.
+    /// </summary>
     public void NeedOfMembers(int level)
     {
         MembersLevel = Math.Max(MembersLevel, level);
         Caller?.NeedOfMembers(level);
     }
 
-    /// <summary>True when no further error would be kept, so looking on is a waste.</summary>
+    /// <summary>True if no further error would be kept, so that readers can stop early.</summary>
     public bool IsFull => _errors.Count >= Options.ErrorsMax || (Work.IsSpent && _errors.Count > 0);
 
-    /// <summary>True for as many searches of a similar name as errors are kept.</summary>
+    /// <summary>
+    /// Returns true if another search for a similar name is allowed. The number of searches is limited to the number of errors that are
+    /// kept.
+    /// </summary>
     public bool MaySuggest() => ++_suggestions <= Options.ErrorsMax;
 
-    /// <summary>False after reporting that the document costs too much to read.</summary>
+    /// <summary>Returns true if there is budget left. Otherwise, reports that the document is too expensive to read.</summary>
     public bool HasWorkLeft(PlacedNode at)
     {
         if (!Work.IsSpent) return true;
@@ -83,25 +93,25 @@ internal sealed class ReadingContext(ReaderOptions options)
 
     public void Invalid(PlacedNode at, Wording message) => Report(DocumentErrorCode.InvalidArgument, at, message);
 
-    /// <summary>For a message that is whole already, with the question for its <paramref name="suggestion"/>.</summary>
+    /// <summary>Reports an error whose message already includes the question about its <paramref name="suggestion"/>.</summary>
     public void Invalid(PlacedNode at, string message, string suggestion) =>
         Report(new DocumentError(DocumentErrorCode.InvalidArgument, message, at.Line, at.Column, at.Path) { Suggestion = suggestion });
 
-    /// <summary>Refuses a part of the language that this version does not run; <paramref name="instead"/> says what to write in its place.</summary>
+    /// <summary>Reports a feature that this version doesn't implement. <paramref name="instead"/> says what to write instead.</summary>
     public void Unimplemented(PlacedNode at, string what, string instead) =>
         Report(DocumentErrorCode.Unimplemented, at, $"{what} is not supported by this version: {instead}.");
 
     public void Report(string code, PlacedNode at, Wording message) =>
         Report(new DocumentError(code, message.ToString(), at.Line, at.Column, at.Path) { Suggestion = message.Meant });
 
-    // Each task reads the defaults anew.
+    // Duplicates are dropped, because an error in the defaults is found again for each task.
     public void Report(DocumentError error)
     {
         if (!IsFull && !_errors.Contains(error)) _errors.Add(error);
     }
 }
 
-/// <summary>A value and the way to it from the root.</summary>
+/// <summary>A value in a document, with the JSON path, line and column to report if it has an error.</summary>
 internal readonly record struct PlacedNode(DocumentNode Node, string Path, int Line, int Column)
 {
     public PlacedNode(DocumentNode node, string path)
@@ -115,6 +125,6 @@ internal readonly record struct PlacedNode(DocumentNode Node, string Path, int L
 
     public PlacedNode Member(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name));
 
-    /// <summary>The same place, pointing at the member's name instead of its value.</summary>
+    /// <summary>Returns a member's value, but with the line and column of the member's name.</summary>
     public PlacedNode NameOf(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name), member.Line, member.Column);
 }

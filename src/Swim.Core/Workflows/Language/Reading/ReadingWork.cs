@@ -3,14 +3,15 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// The work of one reading beyond a pass over its document, in characters looked at: <c>defaults</c> are read again for each task, and
-/// what may be an expression is found by looking ahead. Whatever fits into the compiled form costs far less than the limit.
+/// Limits the work of reading a document beyond a single pass over it, so that a small document can't keep a node busy. The extra work
+/// arises because <c>defaults</c> are read again for each task, and expressions are detected by looking ahead. It is measured in characters
+/// examined. Any document whose compiled form is within the size limit costs far less than this budget.
 /// </summary>
 internal sealed class ReadingWork
 {
     private const long Max = 1L << 30;
 
-    // Reading a character of a setting costs so many looks at one.
+    // Reading one character of a setting costs as much as examining this many characters.
     private const int OfSetting = 16;
     private const int CharactersOfValue = 4;
 
@@ -20,7 +21,7 @@ internal sealed class ReadingWork
 
     public void Spend(long characters) => _spent += characters;
 
-    /// <summary>A value of <c>defaults</c> is read for one more task.</summary>
+    /// <summary>Charges for reading a value of <c>defaults</c> for one more task.</summary>
     public void SpendOn(DocumentNode setting)
     {
         Spend(OfSetting * (CharactersOfValue + (long)setting.Written.Length));

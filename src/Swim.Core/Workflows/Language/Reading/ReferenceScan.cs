@@ -6,12 +6,16 @@ using Swim.Core.Workflows.Expressions;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// Reads a value that may hold references. Reports those that are malformed or misspelt, and those whose path leads nowhere.
-/// Names of members are not looked at.
+/// Validates the references and expressions in a value of a workflow document, converts them to their stored syntax, and collects the tasks
+/// that they depend on. It reports references that are malformed or misspelled, or whose path can never exist. The names of object members
+/// aren't scanned.
 /// </summary>
 internal static class ReferenceScan
 {
-    /// <summary>The value as it is stored; the tasks that it refers to go to <paramref name="found"/>. Of no use once errors were reported.</summary>
+    /// <summary>
+    /// Returns the value in its stored form, and adds the tasks that it refers to to <paramref name="found"/>. The result is meaningless if
+    /// errors were reported.
+    /// </summary>
     public static JsonNode? Read(ReadingContext context, PlacedNode place, List<TaskWait> found)
     {
         switch (place.Kind)
@@ -31,7 +35,7 @@ internal static class ReferenceScan
         }
     }
 
-    /// <summary>Checks an expression; the tasks that it names go to <paramref name="found"/>.</summary>
+    /// <summary>Validates an expression, and adds the tasks that it uses to <paramref name="found"/>.</summary>
     public static void ReadExpression(ReadingContext context, PlacedNode place, string text, List<TaskWait> found)
     {
         context.Need(TaskFlow.Level);
@@ -49,11 +53,11 @@ internal static class ReferenceScan
         }
     }
 
-    /// <summary>Reports an expression that lacks its braces.</summary>
+    /// <summary>Reports an expression that was written without <c>${{ }}</c>.</summary>
     public static void RefuseBare(ReadingContext context, PlacedNode place, string meant) =>
         context.Invalid(place, $"This would be text, not an expression: write \"${{{{ {DocumentPath.Shorten(meant.Trim())} }}}}\".");
 
-    // Without a call it may be meant as text: "$GROUP.failed/$GROUP.total".
+    // Only text with a function call counts as an expression, because "$GROUP.failed/$GROUP.total" may be intended as text.
     private static bool IsBareCall(string text) => text.Zip(text.Skip(1)).Any(static two => char.IsLetter(two.First) && two.Second == '(')
         && Expression.Parse(text, out _) is { Variables.Count: > 0 };
 
@@ -66,7 +70,7 @@ internal static class ReferenceScan
             context.Invalid(place, $"{reference.ToShown()} would be stored from here: use it only in the arguments of a tool.");
     }
 
-    // A refund under a misspelt key would find nothing, and succeed.
+    // A misspelled field must be an error. A refund that didn't get the key would find nothing to refund, and would succeed.
     private static void CheckUndo(ReadingContext context, PlacedNode place, IEnumerable<string> named)
     {
         string[] fields = ["key", "succeeded"];
@@ -101,7 +105,7 @@ internal static class ReferenceScan
         }
         foreach (var reference in template.References)
         {
-            // Each message shows the whole text.
+            // Stop early, because building each message scans the whole text.
             if (context.IsFull) break;
             if (reference.IsExtended) ReadExtended(context, place, reference, found);
             else Check(context, place, reference);

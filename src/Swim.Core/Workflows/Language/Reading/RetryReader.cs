@@ -3,10 +3,13 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>What a document says about retries; null where it is silent.</summary>
+/// <summary>The retry settings as a document specifies them, before defaults are applied. Each is null if it isn't specified.</summary>
 internal readonly record struct RetryDraft(int? MaxAttempts, TimeSpan? Backoff, TimeSpan? MaxBackoff)
 {
-    /// <summary>This, completed from the workflow's defaults and then the language's. Waits that are never used are the defaults', so that equal meanings are equal.</summary>
+    /// <summary>
+    /// Builds the policy, with missing values from the workflow's defaults and then the language's. With a single attempt, the unused
+    /// delays are reset, so that equivalent documents produce equal policies.
+    /// </summary>
     public RetryPolicy Over(RetryDraft defaults)
     {
         var attempts = MaxAttempts ?? defaults.MaxAttempts ?? 1;
@@ -17,14 +20,14 @@ internal readonly record struct RetryDraft(int? MaxAttempts, TimeSpan? Backoff, 
     }
 }
 
-/// <summary>Reads <c>retry</c> of a task and <c>error_handling</c> of a workflow.</summary>
+/// <summary>Reads a task's <c>retry</c> field and a workflow's <c>error_handling</c> field from a document.</summary>
 internal static class RetryReader
 {
     private const int UsualJitterPercent = 50, CodesMax = 32, CodeLengthMax = 256;
     private static readonly string[] RetryFields = ["max_attempts", "backoff_ms", "max_backoff_ms", "policy", "jitter", "non_retryable"];
     private static readonly string[] ErrorHandlingFields = ["max_retries", "backoff_ms", "circuit_breaker"];
 
-    /// <summary>The fields of a workflow's <c>error_handling</c>; null for none.</summary>
+    /// <summary>Returns the fields of a workflow's <c>error_handling</c>, or null if it has none.</summary>
     public static ObjectFields? ErrorHandlingOf(ReadingContext context, ObjectFields workflow) =>
         workflow.TryGet("error_handling", out var place) ? ObjectFields.Of(context, place, "error_handling", ErrorHandlingFields) : null;
 
@@ -49,12 +52,14 @@ internal static class RetryReader
             JitterPercent = fields.TryGet("jitter", out var jitter) ? ReadJitter(context, fields.Unquoted(jitter)) : 0,
             FinalCodes = fields.TryGet("non_retryable", out var codes) ? ReadCodes(context, codes) : "",
         };
+
+        // The settings above need a higher language level only if they are used.
         if (policy == plain || plain.MaxAttempts == 1) return plain;
         context.Need(LanguageLevel.OfFailures);
         return policy;
     }
 
-    // People write true, 20% or 0.2.
+    // Accepts true, a percentage such as 20%, or a fraction such as 0.2, and returns a percentage.
     private static int ReadJitter(ReadingContext context, PlacedNode place)
     {
         if (place.Kind == DocumentKind.Boolean) return place.Node.IsTrue ? UsualJitterPercent : 0;

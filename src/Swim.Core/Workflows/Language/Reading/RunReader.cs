@@ -4,7 +4,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads <c>run</c>: another document, in place or by its path. It sees nothing of this one but its <c>input</c>.</summary>
+/// <summary>
+/// Reads a task's <c>run</c> field, which runs another document as a child workflow. The other document is either inline or referenced by
+/// its path. It is read in a separate context, because it can see only the <c>input</c> that it is given.
+/// </summary>
 internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
 {
     public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskWait> waits)
@@ -35,6 +38,8 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var root = isFile ? Load(place, inner) : place;
         var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, usual);
         context.Need(inner.Level);
+
+        // An error in another file is reported at the 'run' field, with its own location in the message.
         foreach (var error in inner.Errors)
         {
             var inFile = error with { Message = $"In {inner.File}, {error}", Line = place.Line, Column = place.Column, Path = place.Path };

@@ -2,20 +2,26 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads the fields that a workflow may set for all its tasks, and each task for itself.</summary>
+/// <summary>
+/// Reads the scheduling fields of a document, such as priority, fairness and placement. A workflow can set them for all its tasks, and each
+/// task can override them. Tasks that the keys refer to are added to <c>dependencies</c>.
+/// </summary>
 internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> waits)
 {
-    /// <summary>Characters of a key as it is written.</summary>
+    /// <summary>The maximum length of a key as it is written.</summary>
     public const int KeyLengthMax = 256;
 
-    /// <summary>Their names.</summary>
+    /// <summary>The names of the scheduling fields.</summary>
     public static readonly string[] Fields = ["priority", "preemptible", "fairness", "placement"];
 
     private static readonly string[] BreakerFields = ["category", "failures", "successes", "reset"];
     private static readonly string[] FairnessFields = ["key", "weight"];
     private static readonly string[] PlacementFields = ["affinity", "locality", "strategy", "prefer", "fallback", "wait_ms"];
 
-    /// <summary>What the workflow sets. A task cannot wait for itself, so its keys may not refer to outputs.</summary>
+    /// <summary>
+    /// Reads the workflow's own settings. Its keys must not refer to outputs, because they apply to every task, and a task can't depend on
+    /// itself.
+    /// </summary>
     public static Scheduling OfWorkflow(ReadingContext context, ObjectFields fields, ObjectFields? handling, Scheduling usual)
     {
         var waits = new List<TaskWait>();
@@ -27,7 +33,9 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
         return scheduling;
     }
 
-    /// <summary>What holds for a task. Equal to <paramref name="inherited"/> means the same object: there may be very many.</summary>
+    /// <summary>
+    /// Reads a task's settings. If they equal <paramref name="inherited"/>, that instance is returned, to save memory in large workflows.
+    /// </summary>
     public Scheduling OfTask(ObjectFields fields, Scheduling inherited, TaskDraft task)
     {
         var own = Read(fields, task.AtMostOnce ? inherited with { IsPreemptible = false } : inherited);
@@ -42,7 +50,7 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
         return own == inherited ? inherited : own;
     }
 
-    /// <summary>A key: a text with references, or a number as it was written.</summary>
+    /// <summary>Reads a key, which is a string that may contain references, or a number.</summary>
     public string Key(PlacedNode place)
     {
         var lengthMax = context.Options.IsStored ? int.MaxValue : KeyLengthMax;
@@ -51,7 +59,7 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
         if (place.Kind != DocumentKind.Text) return place.Node.Value;
         var referred = new List<TaskWait>();
         var key = ReferenceScan.Read(context, place, referred)!.GetValue<string>();
-        // The task waits for those outputs, and is not given them.
+        // The task depends on the tasks in its keys, but their outputs don't count as its inputs.
         waits.AddRange(referred.Select(static wait => wait with { IsReference = false }));
         return key;
     }
@@ -66,7 +74,7 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
 
     private BreakerRule? ReadBreaker(ObjectFields owner, BreakerRule? inherited)
     {
-        // Release 0.3 took the text for the value.
+        // Release 0.3 treated the string "false" as the Boolean.
         if (!owner.TryGet("circuit_breaker", out var place) || place.Node is { Kind: DocumentKind.Text, Value: "false" }) return null;
         var usual = inherited ?? BreakerRule.Default;
         if (place.Kind != DocumentKind.Map) return owner.Boolean("circuit_breaker") == true ? usual : null;

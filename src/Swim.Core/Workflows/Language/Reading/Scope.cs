@@ -3,31 +3,44 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>What may stand in the strings that are being read, beside outputs and the input.</summary>
+/// <summary>Specifies what the strings in the current part of a document may use, in addition to task outputs and the input.</summary>
 [Flags]
 internal enum Scope
 {
     None = 0,
+
+    /// <summary><c>$ITEM</c> and <c>$INDEX</c>, inside a <c>foreach</c> or <c>matrix</c> loop.</summary>
     Item = 1,
+
+    /// <summary><c>$ERROR</c>, inside <c>on_failure</c> and <c>finally</c>.</summary>
     Error = 2,
+
+    /// <summary><c>$RESULTS</c> and <c>$GROUP</c>, inside <c>aggregate</c> and <c>fallback</c>.</summary>
     Results = 4,
+
+    /// <summary><c>$SECRET[name]</c>, inside a tool's arguments.</summary>
     Secrets = 8,
 
-    /// <summary><c>${{ }}</c> is an expression even without a variable. Elsewhere that is text, as at lower levels.</summary>
+    /// <summary>
+    /// <c>${{ }}</c> is an expression even if it contains no variable. Elsewhere it is then literal text, as it is at lower language
+    /// levels.
+    /// </summary>
     Expressions = 16,
+
+    /// <summary><c>$UNDO</c>, inside <c>compensate</c>.</summary>
     Undo = 32,
 }
 
-/// <summary>Which variable has a value where.</summary>
+/// <summary>Determines which variables are available in a <c>Scope</c>.</summary>
 internal static class Scopes
 {
-    /// <summary>The variables that are text outside their scope.</summary>
+    /// <summary>The variables whose names are literal text outside their scope.</summary>
     public static readonly string[] Scoped =
         [Variables.Item, Variables.Index, Variables.Error, Variables.Results, Variables.Group, Variables.Undo];
 
     private static readonly string[] Everywhere = [Variables.Input, Variables.Output, Variables.State, Variables.Run];
 
-    /// <summary>Why a variable cannot be used here; null where it can.</summary>
+    /// <summary>Returns an error message if the variable can't be used in this scope, or null if it can.</summary>
     public static Wording? WhyNot(this Scope scope, string name) => name switch
     {
         Variables.Item or Variables.Index => scope.HasFlag(Scope.Item) ? null

@@ -4,8 +4,8 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// <c>depends_on</c> a task of another stage waits for that stage, which may succeed although the task did not. So the task's own state
-/// becomes a condition.
+/// Handles <c>depends_on</c> entries that name a task in another stage. Such a dependency waits for that whole stage, which may succeed
+/// even though the task didn't. This class therefore generates a condition that also tests the task's own state.
 /// </summary>
 internal sealed class StageLinks
 {
@@ -15,7 +15,7 @@ internal sealed class StageLinks
 
     public StageLinks(PlacedNode stages)
     {
-        // Else a stage succeeds only with all its tasks.
+        // Without any of these fields, a stage succeeds only if all its tasks do, so no conditions are needed.
         if (!stages.Node.Items.SelectMany(static stage => TasksOf(stage).Append(stage)).Any(IsLenient)) return;
         foreach (var stage in Enumerable.Range(0, stages.Node.Items.Count).Select(stages.Item))
         {
@@ -23,7 +23,7 @@ internal sealed class StageLinks
         }
     }
 
-    /// <summary>What a start rule asks of its dependencies in other stages; null for nothing.</summary>
+    /// <summary>Returns the expression that applies a start rule to the dependencies in other stages, or null if none is needed.</summary>
     public string? ConditionOf(StartRule rule, PlacedNode dependsOn)
     {
         var states = dependsOn.Node.Items.Where(item => IsElsewhere(item.Value, dependsOn)).Select(static item => $"$STATE[{item.Value}]");

@@ -7,8 +7,9 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// Puts a string of a submitted document into the form that is stored. Nodes of every version read that form, and a workflow's id is made
-/// from it: so a string whose references are in it already stays as it is, byte for byte.
+/// Converts a string in a submitted document to the stored syntax for references, variables, secrets and expressions. Nodes of every
+/// version read the stored syntax, and the workflow's ID is computed from it. A string that already uses that syntax therefore stays byte
+/// for byte the same.
 /// </summary>
 internal sealed partial class SubmittedText
 {
@@ -22,6 +23,8 @@ internal sealed partial class SubmittedText
     private readonly ReadingWork _work;
     private readonly StringBuilder _stored = new();
     private int _at;
+
+    // The index of the next variable in the text. It is outdated if it lies before the current position.
     private int _nextVariable = -1;
 
     private SubmittedText(string text, KnownValues values, Scope scope, ReadingWork work) =>
@@ -29,7 +32,10 @@ internal sealed partial class SubmittedText
 
     private ReadOnlySpan<char> Rest => _text.AsSpan(_at);
 
-    /// <summary>The text to store; null with what is wrong and what to write. Of no use once the work is spent.</summary>
+    /// <summary>
+    /// Returns the string to store. On an error, returns null and a message that says what to write instead. The result is meaningless if
+    /// the budget is exhausted.
+    /// </summary>
     public static string? ToStored(string text, KnownValues values, Scope scope, ReadingWork work, out string fault)
     {
         fault = "";
@@ -44,7 +50,7 @@ internal sealed partial class SubmittedText
         return submitted._stored.ToString();
     }
 
-    // Takes in what begins here; gives what is wrong with it.
+    // Converts the construct at the current position. Like the Take methods, it returns an error message, or null on success.
     private string? Next()
     {
         var plain = Rest.IndexOfAny('$', '{');
@@ -73,11 +79,13 @@ internal sealed partial class SubmittedText
 
     private string? TakeReference()
     {
+        // The stored syntax allows only ASCII names, so it may match a shorter reference than the submitted syntax.
         var before = ValueReference.Parse(Rest, out var shortLength, out _);
         var reference = ValueReference.Parse(Rest, out var length, out var fault, asSubmitted: true);
         if (before is { IsExtended: true }) return $"This is not a valid reference: {fault}.";
         if (reference is null && MisspeltReference.InMarker(_text, _at, _values) is { } misspelt) return misspelt.Fault;
-        // What cannot be read is reported by whoever reads the stored form. Where only the shorter name is known, text follows it: "$INPUT.sum円".
+        // A malformed reference is copied, and reported when the stored form is parsed. If only the shorter name exists, the rest is
+        // literal text, as in "$INPUT.sum円".
         if (reference is null || length == shortLength) return Take(before is null ? Rest.Length : shortLength);
         if (before is not null && _values.Follow(before).IsThere && !_values.Follow(reference).IsThere) return Take(shortLength);
         return Put(reference, length);
@@ -90,6 +98,7 @@ internal sealed partial class SubmittedText
         return null;
     }
 
+    /// <summary>Returns the length of the construct that a doubled dollar sign escapes, or 0 if it escapes nothing.</summary>
     private int LengthOfEscaped() => IsExpressionAt(_at + 1) ? ExpressionMarker.Length
         : VariableAt(_at + 1) is not null || IsAt(_at + 1, Variables.SecretMarker) ? 1
         : MisspeltReference.At(_text, _at + 1, _values)?.Length ?? 0;
@@ -106,7 +115,7 @@ internal sealed partial class SubmittedText
     private string? VariableAt(int at) => Array.Find(Scopes.Scoped, name =>
         IsAt(at, "$" + name) && _scope.WhyNot(name) is null && !ValueReference.IsWord(_text.AsSpan(at + 1 + name.Length)));
 
-    // Its path is read like one into the input.
+    // A variable's path has the same syntax as a path into the input.
     private string? TakeVariable(string name)
     {
         var variable = new ValueReference(Variables.Variable + name, []);
@@ -135,7 +144,7 @@ internal sealed partial class SubmittedText
             : "After ${{ an expression and }} must follow: check its quotes and braces. For the text itself, write $${{.";
     }
 
-    // Templates of other programs have such braces too, but none of these variables.
+    // Other programs' templates use ${{ }} too, so outside an expression scope it counts only if it contains one of Swim's variables.
     private bool IsExpressionAt(int at)
     {
         if (!IsAt(at, ExpressionMarker)) return false;
@@ -147,7 +156,7 @@ internal sealed partial class SubmittedText
         return OurVariable().IsMatch(ahead[..Math.Max(end, Expression.EndOfEmbedded(ahead, ExpressionMarker.Length))]);
     }
 
-    // The text is searched once, however many braces it has.
+    // The result is cached, so that the text is searched only once, however many braces it has.
     private int NextVariable(int from)
     {
         if (_nextVariable < from) _nextVariable = OurVariable().Match(_text, from) is { Success: true } found ? found.Index : int.MaxValue;

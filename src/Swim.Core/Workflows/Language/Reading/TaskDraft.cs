@@ -3,17 +3,20 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>A task as it stands in the document, before its dependencies are linked.</summary>
-/// <param name="Id">Null when missing or malformed.</param>
-/// <param name="Place">The task's object.</param>
-/// <param name="IdPlace">Where its id stands; the object when it has none.</param>
-/// <param name="Need">Its tool is empty when missing.</param>
-/// <param name="Arguments">With its references unresolved.</param>
-/// <param name="Waits">Ids of the tasks it waits for, named or referred to, each with its place; may repeat.</param>
-/// <param name="Retry">With the defaults of the workflow and the language in it.</param>
-/// <param name="Timeout">As for <paramref name="Retry"/>.</param>
-/// <param name="AtMostOnce">As for <paramref name="Retry"/>.</param>
-/// <param name="StrictFencing">As for <paramref name="Retry"/>.</param>
+/// <summary>
+/// A task as it was read from a document, before the IDs of its dependencies are resolved to indexes. <c>TaskGraphBuilder</c> turns drafts
+/// into <c>TaskDefinition</c> objects.
+/// </summary>
+/// <param name="Id">The task's ID, or null if it is missing or malformed.</param>
+/// <param name="Place">The task's object in the document.</param>
+/// <param name="IdPlace">The task's <c>id</c> field, or its object if it has none.</param>
+/// <param name="Need">The tool and capabilities. The tool is empty if it is missing.</param>
+/// <param name="Arguments">The arguments, whose references are unresolved.</param>
+/// <param name="Waits">The declared and referenced dependencies, each with its location. The list may contain duplicates.</param>
+/// <param name="Retry">The retry policy, with defaults applied.</param>
+/// <param name="Timeout">The timeout of an attempt, with defaults applied.</param>
+/// <param name="AtMostOnce">The <c>at_most_once</c> setting, with defaults applied.</param>
+/// <param name="StrictFencing">The <c>strict_fencing</c> setting, with defaults applied.</param>
 internal sealed record TaskDraft(
     string? Id,
     PlacedNode Place,
@@ -26,25 +29,27 @@ internal sealed record TaskDraft(
     bool AtMostOnce,
     bool StrictFencing)
 {
-    /// <summary>With the defaults of the workflow in it.</summary>
+    /// <summary>The scheduling settings, with the workflow's defaults applied.</summary>
     public Scheduling Scheduling { get; init; } = Scheduling.Default;
 
-    /// <summary>As <see cref="TaskDefinition.Compensation"/>.</summary>
+    /// <summary>The value for <see cref="TaskDefinition.Compensation"/>.</summary>
     public WorkflowDefinition? Compensation { get; init; }
 
-    /// <summary>Without what only the links tell.</summary>
+    /// <summary>The control flow settings, except for <c>TaskFlow.Watched</c>, which needs the resolved dependencies.</summary>
     public TaskFlow Flow { get; init; } = TaskFlow.Default;
 
     public bool IsReplayed { get; init; }
 }
 
-/// <summary>One dependency as written.</summary>
-/// <param name="Id">The id of the other task.</param>
-/// <param name="Place">Where it is named.</param>
-/// <param name="IsReference">True for an <c>$OUTPUT[...]</c>, false for <c>depends_on</c>.</param>
-/// <param name="IsForState">True for a <c>$STATE[...]</c>.</param>
+/// <summary>One dependency of a task as it appears in a document, before its ID is resolved.</summary>
+/// <param name="Id">The ID of the other task.</param>
+/// <param name="Place">The place in the document that names the other task.</param>
+/// <param name="IsReference">True for a reference such as <c>$OUTPUT[...]</c>, and false for <c>depends_on</c>.</param>
+/// <param name="IsForState">True for a <c>$STATE[...]</c> reference.</param>
 internal readonly record struct TaskWait(string Id, PlacedNode Place, bool IsReference, bool IsForState = false)
 {
-    /// <summary>A similar ID inside the child where it stands, should it be found nowhere.</summary>
+    /// <summary>
+    /// A similar ID in the child workflow that contains the dependency. It is suggested if no enclosing workflow has the task either.
+    /// </summary>
     public string? Near { get; init; }
 }

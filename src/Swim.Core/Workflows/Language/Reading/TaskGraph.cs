@@ -3,7 +3,11 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Makes a definition of the tasks of one document or child, if all of them can start.</summary>
+/// <summary>
+/// Builds a <c>WorkflowDefinition</c> from the task drafts of one document or child workflow. It resolves their dependencies, and reports
+/// cycles and other problems that would keep a task from ever starting. Dependencies on unknown tasks go to <c>outerDependencies</c>, if
+/// that is set.
+/// </summary>
 internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, List<TaskWait>? outer)
 {
     private const int CycleShownMax = 16;
@@ -13,7 +17,10 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
     public static void TooMany(ReadingContext context, PlacedNode place, int count) => context.Report(
         DocumentErrorCode.ResourceExhausted, place, $"The workflow has {count} tasks; the limit is {WorkflowLimits.TasksMax}. Split it.");
 
-    /// <summary><paramref name="named"/> is what the output refers to.</summary>
+    /// <summary>
+    /// Builds the definition, or returns null if errors or a cycle leave no valid graph. <paramref name="named"/> lists the tasks that the
+    /// workflow's output refers to.
+    /// </summary>
     public WorkflowDefinition? Build(List<TaskWait> named, TaskGroup? group)
     {
         var links = _linker.Link();
@@ -46,7 +53,8 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
         };
     }
 
-    // Who asks how a task ended, or cleans up after it, does not need its success.
+    // Returns the dependencies that only have to finish: those whose $STATE the task reads, and those in an earlier section that it cleans
+    // up after. Tasks in 'depends_on' are excluded.
     private int[] WatchedBy(TaskDraft draft, IReadOnlyList<int> links) =>
     [
         .. Named(draft, static wait => wait.IsForState).Union(links.Where(task => drafts[task].Flow.Section < draft.Flow.Section))
@@ -81,7 +89,7 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
 
     private DependencyOrder? Order(IReadOnlyList<IReadOnlyList<int>> links)
     {
-        // With faults in ids or dependencies the graph is not what its author meant.
+        // After errors in IDs or dependencies, the graph isn't what the author meant, so checking it would only add confusing errors.
         if (context.Errors.Count > 0) return null;
         var order = DependencyOrder.Of(links);
         if (order.Cycle.Count == 0) return order;

@@ -3,7 +3,11 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Turns ids into indexes: finds doubled ids, tasks that do not exist, tasks that wait for themselves, and too many dependencies.</summary>
+/// <summary>
+/// Resolves the task IDs in dependencies to indexes, for one document or child workflow. It reports duplicate IDs, unknown tasks, tasks
+/// that depend on themselves, and too many dependencies. In a child, an unknown ID is passed to the enclosing workflow instead of being
+/// reported.
+/// </summary>
 internal sealed class TaskLinker
 {
     private readonly ReadingContext _context;
@@ -26,7 +30,9 @@ internal sealed class TaskLinker
         for (var i = 0; i < drafts.Count; i++) AddTasksOfStage(i);
     }
 
-    /// <summary>For each task the ascending indexes of those it waits for; incomplete when errors were reported.</summary>
+    /// <summary>
+    /// Returns the indexes of each task's dependencies, in ascending order. The result is incomplete if errors were reported.
+    /// </summary>
     public IReadOnlyList<IReadOnlyList<int>> Link()
     {
         var links = new List<IReadOnlyList<int>>(_drafts.Count);
@@ -47,16 +53,16 @@ internal sealed class TaskLinker
         return links;
     }
 
-    /// <summary>Checks references of the workflow's own <c>output</c>.</summary>
+    /// <summary>Checks the references in the workflow's own <c>output</c>.</summary>
     public void Check(IEnumerable<TaskWait> waits)
     {
         foreach (var wait in waits) Find(wait);
     }
 
-    /// <summary>The task of that name, or the stage that has it; null for neither.</summary>
+    /// <summary>Returns the index of the task with this ID, or of the stage that contains it. Returns null if there is neither.</summary>
     public int? IndexOf(TaskWait wait) => _indexes.TryGetValue(wait.Id, out var at) || _stageOf.TryGetValue(wait.Id, out at) ? at : null;
 
-    // A stage may be named like one of its own tasks.
+    // IDs must be unique across stages, except that a stage may have the same ID as one of its own tasks.
     private void AddTasksOfStage(int stage)
     {
         if (_drafts[stage].Flow.Body is not { Group.Kind: GroupKind.Stage } body) return;
@@ -71,7 +77,7 @@ internal sealed class TaskLinker
         if (IndexOf(wait) is { } index) return index;
         if (_context.IsFull) return null;
         _outer?.Add(wait with { Near = wait.Near ?? NearestHere(wait) });
-        // Of a stage with faults the tasks are not known.
+        // The tasks of a stage with errors are unknown, so the ID may be valid.
         if (_outer is not null || (_context.Errors.Count > 0 && _context.HasStages)) return null;
         var how = wait.IsReference ? "refers to" : "names";
         _context.Invalid(
@@ -89,11 +95,11 @@ internal sealed class TaskLinker
     private Wording Advice(
         TaskWait wait) => Wording.Asking((wait.IsReference ? PathInside(wait.Id) : null) ?? wait.Near ?? Nearest(wait.Id));
 
-    // A text may name the same wrong task a million times, and that is one error.
+    // The result is cached, because a string can name the same unknown task a million times and still be only one error.
     private string? Nearest(string id) =>
         _nearest.TryGetValue(id, out var meant) ? meant : _nearest[id] = NearestName.Of(id, _indexes.Keys.Concat(_stageOf.Keys));
 
-    // "$OUTPUT[a.x]" for "$OUTPUT[a].x".
+    // Suggests "$OUTPUT[a].x" for "$OUTPUT[a.x]".
     private string? PathInside(string id)
     {
         for (var dot = id.LastIndexOf('.'); dot > 0; dot = id.LastIndexOf('.', dot - 1))

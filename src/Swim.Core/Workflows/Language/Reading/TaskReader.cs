@@ -4,13 +4,19 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>What a document sets for all its tasks.</summary>
+/// <summary>
+/// The settings that a document specifies for all its tasks: <c>error_handling</c>, the workflow's scheduling fields, and the fields of
+/// <c>defaults</c>.
+/// </summary>
 internal sealed record TaskDefaults(RetryDraft Retry, Scheduling Scheduling, ObjectFields? Fields);
 
-/// <summary>Reads one element of <c>tasks</c>; all faults go to the context, and the draft is used only if there are none.</summary>
+/// <summary>
+/// Reads one element of a document's <c>tasks</c> list into a <c>TaskDraft</c>, and delegates to the readers for loops, tools, waits and so
+/// on. Errors are reported to the context, and the draft is used only if there are none.
+/// </summary>
 internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 {
-    /// <summary>How the attempts of a tool run: what <c>defaults</c> may set.</summary>
+    /// <summary>The fields that control how a tool's attempts run. These are also the fields that <c>defaults</c> may contain.</summary>
     public static readonly string[] Settings =
     [
         "retry", "timeout_ms", "at_most_once", "strict_fencing", .. SchedulingReader.Fields, "concurrency", "rate", "capabilities",
@@ -39,7 +45,9 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         return null;
     }
 
-    /// <summary>Reports what is wrong with <c>defaults</c> for any task, whether or not one takes them.</summary>
+    /// <summary>
+    /// Validates <c>defaults</c> by reading them as the settings of a dummy task, so that errors are found even if no task uses them.
+    /// </summary>
     public static void CheckDefaults(ReadingContext context, TaskDefaults defaults)
     {
         if (defaults.Fields is not { Place: var place }) return;
@@ -47,17 +55,20 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         var fields = ObjectFields.Of(trial, place, "defaults", Settings)!;
         var reader = new TaskReader(trial, defaults);
         trial.With(Scope.Item | Scope.Error, () => reader.ReadSettings(Control(null, fields, "", []), "", fields, []));
-        // Whether two fields go together shows only in a task.
+        // Errors for the object as a whole are about combinations of fields, which can be judged only for a real task.
         foreach (var error in trial.Errors.Where(error => error.Path != place.Path))
             context.Report(error);
     }
 
-    /// <summary>A control task without arguments. What is added to <paramref name="waits"/> later counts too.</summary>
+    /// <summary>
+    /// Creates the draft of a control task without arguments. The draft keeps the list <paramref name="waits"/>, so later additions apply
+    /// too.
+    /// </summary>
     public static TaskDraft Control(string? id, ObjectFields fields, string tool, List<TaskWait> waits) => new(
         id, fields.Place, fields.PlaceOf("id"), new TaskNeed(tool), [], waits, WorkflowDefaults.NoRetry, WorkflowDefaults.Timeout,
         AtMostOnce: false, StrictFencing: false);
 
-    /// <summary>A task that can have nothing but a tool and its settings.</summary>
+    /// <summary>Reads a task that may have only a tool and its settings, such as a compensation.</summary>
     public TaskDraft ReadTool(string id, ObjectFields fields)
     {
         var waits = new List<TaskWait>();
@@ -72,7 +83,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         if (loop is null) fields.Refuse(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
         if (loop is not null && action != "tasks")
         {
-            // The task itself is the body of its loop.
+            // The task has no 'tasks' list, so the task itself, without the loop's fields, is the loop's body.
             var inner = fields;
             fields = inner.Split(GroupReader.OuterFields(inner, loop));
             draft = _groups.Read(draft, fields, waits, () => Read(inner, id));
@@ -122,6 +133,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
             ["complete", "aggregate", "fallback"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks': add one, or remove it.");
     }
 
+    /// <summary>Reads a control task in its stored form, in which <c>run</c>, loops and waits have already been compiled.</summary>
     private TaskDraft ReadStored(TaskDraft draft, ObjectFields fields, List<TaskWait> waits)
     {
         var arguments = fields.TryGet("arguments", out var field) ? ReferenceScan.Read(context, field, waits) as JsonObject : null;
@@ -157,6 +169,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 
     private RetryPolicy ReadRetry(ObjectFields fields, TaskNeed need)
     {
+        // For a worker's tool, 0 attempts means that the handler's own setting applies.
         var usual = need.IsForWorker ? defaults.Retry with { MaxAttempts = defaults.Retry.MaxAttempts ?? 0 } : defaults.Retry;
         return fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, usual) : default(RetryDraft).Over(usual);
     }

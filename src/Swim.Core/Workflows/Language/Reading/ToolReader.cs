@@ -5,7 +5,10 @@ using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads the tool of a task and its arguments, and checks one against the other.</summary>
+/// <summary>
+/// Reads a task's <c>tool</c> and <c>arguments</c> from a document. It checks the arguments against the signature of a built-in tool, or
+/// against the schema that a worker has announced.
+/// </summary>
 internal sealed class ToolReader(ReadingContext context)
 {
     public (string Tool, JsonObject Arguments) Read(ObjectFields fields, List<TaskWait> waits)
@@ -18,7 +21,7 @@ internal sealed class ToolReader(ReadingContext context)
         return (tool, arguments);
     }
 
-    // People write it in the task or in its arguments.
+    // 'output: json' is accepted both on the task and in its arguments.
     private void ReadOutputFormat(ObjectFields fields, JsonObject arguments)
     {
         if ((fields.Text("output") ?? arguments["output"]?.ToString()) is not { } format) return;
@@ -54,7 +57,7 @@ internal sealed class ToolReader(ReadingContext context)
         return tool;
     }
 
-    // A misspelt tool of the nodes would wait for a worker that never comes.
+    // A misspelled built-in tool must not count as a worker's tool, or the task would wait forever for a worker.
     private bool IsForWorker(string tool) => WorkerTool.Is(tool) && context.Options.Level >= WorkerTool.Level
         && (context.Options.IsStored || !ToolCatalog.IsMisspelt(tool) || context.Options.IsServed(tool));
 
@@ -94,7 +97,7 @@ internal sealed class ToolReader(ReadingContext context)
         signature.ConvertLiterals(arguments);
         if (!context.Options.IsStored) signature.Unquote(arguments);
         var faults = signature.Check(arguments, allowReferences: true);
-        // A document that was accepted is run, whatever its addresses are.
+        // Addresses are checked only at submission, because a stored document must stay readable.
         if (!context.Options.IsStored) faults = faults.Concat(signature.CheckAddresses(arguments));
         foreach (var fault in faults)
             context.Invalid(given ? PlaceOf(field, fault) : fields.Place, fault.Message, fault.Suggestion);

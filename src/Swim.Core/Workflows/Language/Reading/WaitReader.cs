@@ -4,7 +4,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
 
-/// <summary>Reads <c>wait_for</c> as the arguments of <see cref="ControlTools.Wait"/>.</summary>
+/// <summary>
+/// Reads a task's <c>wait_for</c> field, and converts it to the arguments of a <see cref="ControlTools.Wait"/> task. Tasks that the values
+/// refer to are added to <c>dependencies</c>.
+/// </summary>
 internal static class WaitReader
 {
     private const string Forms = "write { event: approval }, { delay: 30s } or { time: \"2027-01-01T08:00:00+01:00\" }";

@@ -2,15 +2,22 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Sharing;
 
-/// <summary>Writes the canonical bytes of a definition with other labels, or with a key for its placeholder. It is thread-safe.</summary>
+/// <summary>
+/// Produces the canonical bytes of a job's definition from a cached template, by substituting the labels and the concurrency key. Jobs of
+/// one handler often differ only in those, so this avoids compiling each job's document. An instance is thread-safe.
+/// </summary>
 internal sealed class CanonicalTemplate(byte[] canonical)
 {
     private readonly Range? _labelsAt = VaryingParts.In(canonical).LabelsAt;
 
+    // The offset of the key's placeholder, or -1 unless it occurs exactly once.
     private readonly int _keyAt =
         canonical.AsSpan().Count(VaryingParts.KeyPlaceholderJson) == 1 ? canonical.AsSpan().IndexOf(VaryingParts.KeyPlaceholderJson) : -1;
 
-    /// <summary>Replaces those that are given, and sorts the labels for that. Returns null if one of them has no clear place.</summary>
+    /// <summary>
+    /// Returns the bytes with the given labels and key, either of which may be omitted. Sorts <c>labels</c> in place. Returns null if the
+    /// template has no unambiguous position for one of them.
+    /// </summary>
     public byte[]? Fill(Span<KeyValuePair<string, string>> labels, string? key)
     {
         var buffer = CanonicalBuffer.Rent();

@@ -3,10 +3,16 @@ using System.Text.Json;
 
 namespace Swim.Core.Workflows.Sharing;
 
-/// <summary>The labels and the concurrency key by which a stored definition differs from a shared one. Either may be null.</summary>
+/// <summary>
+/// The labels and the concurrency key in which a stored definition differs from a shared one. Either may be null. Splitting them off lets a
+/// node keep one parsed definition in memory for many similar jobs.
+/// </summary>
 internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
 {
-    /// <summary>Takes them out of canonical bytes, and writes the rest with placeholders. Returns null if there are none.</summary>
+    /// <summary>
+    /// Extracts the labels and the key from a canonical definition, and writes the remaining bytes, with placeholders, to <c>rest</c>.
+    /// Returns null if there is nothing to extract.
+    /// </summary>
     public static DefinitionVariant? Extract(ReadOnlySpan<byte> canonical, IBufferWriter<byte> rest)
     {
         if (canonical.IndexOf("\"labels\""u8) < 0 && canonical.IndexOf("\"concurrency\""u8) < 0) return null;
@@ -34,7 +40,10 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
         return copied == 0 ? null : new DefinitionVariant(labels, parts.Key);
     }
 
-    /// <summary>Puts them into the definition that was read from the rest. Returns null if the bytes need a full reading.</summary>
+    /// <summary>
+    /// Applies the labels and the key to the shared definition, which was parsed from the remaining bytes. Returns null if that isn't
+    /// possible, in which case the caller must parse the original bytes.
+    /// </summary>
     public WorkflowDefinition? ApplyTo(WorkflowDefinition? shared)
     {
         if (shared is not { Template: null }) return null;
@@ -61,7 +70,7 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
         return found == 1 ? tasks : null;
     }
 
-    // This gives null for labels that are wrong, and for forms that no node writes.
+    // Returns null if the labels are invalid, or aren't in the form that nodes write.
     private static string[]? ReadLabels(ReadOnlySpan<byte> json)
     {
         if (json.Length > RunLabels.BytesMax) return null;

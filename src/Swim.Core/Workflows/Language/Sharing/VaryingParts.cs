@@ -5,8 +5,8 @@ using Swim.Core.Workflows.Reading;
 namespace Swim.Core.Workflows.Sharing;
 
 /// <summary>
-/// Locates what differs among the jobs of one handler in a JSON document: its labels, and its last literal concurrency key. With
-/// placeholders for these, one reading serves all such jobs.
+/// Locates the parts of a JSON workflow document that vary among the jobs of one handler: the labels, and the last literal concurrency key.
+/// With placeholders for these parts, one parsed definition can serve all those jobs.
 /// </summary>
 internal struct VaryingParts
 {
@@ -16,16 +16,16 @@ internal struct VaryingParts
 
     public static ReadOnlySpan<byte> KeyPlaceholderJson => "\"swim-key-placeholder\""u8;
 
-    /// <summary>Gets the bytes of the object that holds the labels, or null if there is none.</summary>
+    /// <summary>Gets the byte range of the <c>labels</c> object, or null if there is none.</summary>
     public Range? LabelsAt { get; private set; }
 
-    /// <summary>Gets the key, or null if there is none that every reader would accept as it is.</summary>
+    /// <summary>Gets the concurrency key, or null if there is none that every reader would accept unchanged.</summary>
     public string? Key { get; private set; }
 
-    /// <summary>Gets the bytes of the key, with its quotes.</summary>
+    /// <summary>Gets the byte range of the key, including its quotes.</summary>
     public Range KeyAt { get; private set; }
 
-    /// <summary>Searches a document. It finds nothing in one that is malformed.</summary>
+    /// <summary>Searches a document. Nothing is found if the document is malformed.</summary>
     public static VaryingParts In(ReadOnlySpan<byte> json)
     {
         var parts = default(VaryingParts);
@@ -40,11 +40,14 @@ internal struct VaryingParts
             return default;
         }
 
+        // If the document already contains the placeholder, substituting the key would be ambiguous.
         if (json.IndexOf(KeyPlaceholderJson) >= 0) parts.Key = null;
         return parts;
     }
 
-    /// <summary>True for a key that can replace the placeholder as it is.</summary>
+    /// <summary>
+    /// Returns true if the key has a valid length and no references, so that it can replace the placeholder without being parsed.
+    /// </summary>
     public static bool IsLiteral(ReadOnlySpan<char> key) =>
         key.Length is > 0 and <= SchedulingReader.KeyLengthMax && !key.Contains('$') && !key.Contains("{{", StringComparison.Ordinal);
 
@@ -52,7 +55,7 @@ internal struct VaryingParts
 
     private static bool NextItem(ref Utf8JsonReader reader) => reader.Read() && reader.TokenType != JsonTokenType.EndArray;
 
-    // This moves on to the value if the reader is at that name.
+    // Advances to the value if the reader is at a property with this name.
     private static bool Enter(ref Utf8JsonReader reader, ReadOnlySpan<byte> name) => reader.ValueTextEquals(name) && reader.Read();
 
     private void ReadWorkflow(ref Utf8JsonReader reader)

@@ -7,7 +7,7 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Tools;
 
-/// <summary>What an argument must be.</summary>
+/// <summary>The type that an argument of a built-in tool must have.</summary>
 public enum ArgumentType
 {
     /// <summary>Any JSON value.</summary>
@@ -16,19 +16,19 @@ public enum ArgumentType
     /// <summary>A string.</summary>
     Text,
 
-    /// <summary>true or false.</summary>
+    /// <summary>A Boolean.</summary>
     Boolean,
 
-    /// <summary>A whole number from 0 to <see cref="WorkflowLimits.TimeoutMax"/> in milliseconds.</summary>
+    /// <summary>A whole number of milliseconds, from 0 to <see cref="WorkflowLimits.TimeoutMax"/>.</summary>
     Milliseconds,
 
-    /// <summary>A list of anything.</summary>
+    /// <summary>A list of any values.</summary>
     List,
 
     /// <summary>A list of numbers.</summary>
     NumberList,
 
-    /// <summary>A list of strings with at least one.</summary>
+    /// <summary>A non-empty list of strings.</summary>
     TextList,
 
     /// <summary>An object whose members are strings.</summary>
@@ -37,11 +37,14 @@ public enum ArgumentType
     /// <summary>A number.</summary>
     Number,
 
-    /// <summary>A string that is an http or https address.</summary>
+    /// <summary>A string that is an HTTP or HTTPS URL.</summary>
     Address,
 }
 
-/// <summary>Checks a value against an <see cref="ArgumentType"/>, and writes it as that type wants it.</summary>
+/// <summary>
+/// Checks a built-in tool's arguments against their <see cref="ArgumentType"/>, and performs the lenient conversions between strings,
+/// numbers and Booleans.
+/// </summary>
 internal static class ArgumentTypes
 {
     private static readonly long MillisecondsMax = (long)WorkflowLimits.TimeoutMax.TotalMilliseconds;
@@ -60,7 +63,10 @@ internal static class ArgumentTypes
         _ => "any value",
     };
 
-    /// <summary>What does not fit; null when all does. <paramref name="written"/> is the value before its references were replaced, where it is known.</summary>
+    /// <summary>
+    /// Returns the first type mismatch in an argument, or null if there is none. <paramref name="written"/> is the argument before its
+    /// references were resolved, if known, and is used in the message.
+    /// </summary>
     public static ArgumentFault? Check(ToolParameter parameter, JsonNode? value, bool allowReferences, JsonNode? written = null)
     {
         if (allowReferences && IsReference(value)) return null;
@@ -78,7 +84,10 @@ internal static class ArgumentTypes
         return null;
     }
 
-    /// <summary>What is wrong with an address that the document itself holds, or the beginning of one; null where nothing is, or the run has to tell.</summary>
+    /// <summary>
+    /// Checks the scheme of a URL whose start is literal text in the document. Returns an error message, or null if the scheme is valid or
+    /// is known only at run time.
+    /// </summary>
     public static string? AddressFault(JsonNode? value)
     {
         if (!IsText(value) || ValueTemplate.Parse(value!.GetValue<string>(), out _) is not { Parts: [var (text, reference), ..] parts } || reference is not null) return null;
@@ -87,15 +96,20 @@ internal static class ArgumentTypes
         return text.Contains("://", StringComparison.Ordinal) ? "must be an http or https address, and this is of another kind: correct it." : $"must begin with http:// or https://: write http://{DocumentPath.Shorten(text)}.";
     }
 
-    /// <summary>Where the type wants text, numbers and booleans become text, in place; <paramref name="textOf"/> writes them.</summary>
+    /// <summary>
+    /// Converts numbers and Booleans to strings in place, wherever the parameter expects a string. <paramref name="textOf"/> formats them.
+    /// </summary>
     public static void ToText(JsonObject arguments, ToolParameter parameter, Func<JsonNode, string> textOf) => Replace(arguments, parameter, (type, value) =>
         type is ArgumentType.Text or ArgumentType.Address && value?.GetValueKind() is JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False ? textOf(value) : null);
 
-    /// <summary>Where the type wants a number, text that is one becomes a number, in place; white space around it, as programs print it, does not matter.</summary>
+    /// <summary>
+    /// Converts numeric strings to numbers in place, wherever the parameter expects a number. Surrounding white space, as in a program's
+    /// output, is ignored.
+    /// </summary>
     public static void ToNumbers(JsonObject arguments, ToolParameter parameter) => Replace(arguments, parameter, static (type, value) =>
         type is ArgumentType.Number or ArgumentType.Milliseconds && IsText(value) && value!.GetValue<string>().Trim() is var text && JsonNumber.TryParse(text, out _) ? JsonNode.Parse(text) : null);
 
-    /// <summary>Where the type wants a boolean, text that is one becomes a boolean, in place.</summary>
+    /// <summary>Converts "true" and "false" to Booleans in place, wherever the parameter expects a Boolean.</summary>
     public static void ToBooleans(JsonObject arguments, ToolParameter parameter) => Replace(arguments, parameter, static (type, value) =>
         type is ArgumentType.Boolean && IsText(value) && bool.TryParse(value!.GetValue<string>(), out var truth) ? truth : null);
 
@@ -111,7 +125,7 @@ internal static class ArgumentTypes
         return value?.GetValueKind() == JsonValueKind.Number && JsonNumber.TryParse(value.ToJsonString(), out number);
     }
 
-    // Of a list or object only what it is; its elements are looked at one by one.
+    // For a list or object, this checks only the container. The elements are checked separately.
     private static bool Fits(ArgumentType type, JsonNode? value) => type switch
     {
         ArgumentType.Text or ArgumentType.Address => IsText(value),
@@ -138,7 +152,7 @@ internal static class ArgumentTypes
         _ => [],
     };
 
-    // Puts what the function gives in the place of the argument or its elements; null leaves them.
+    // Replaces the argument, or each of its elements, with the result of the function. A null result leaves the value unchanged.
     private static void Replace(JsonObject arguments, ToolParameter parameter, Func<ArgumentType, JsonNode?, JsonNode?> other)
     {
         if (!arguments.TryGetPropertyValue(parameter.Name, out var value)) return;
@@ -159,7 +173,7 @@ internal static class ArgumentTypes
     {
         var found = ValueShape.KindOf(value);
         if (value is JsonArray { Count: 0 }) found = "an empty list";
-        // Only a mark stands in the place of a secret yet.
+        // Don't quote a value with a secret, because it still has only an internal marker in the secret's place.
         var hasSecret = ValueTemplate.ReferencesIn(written).Any(static reference => reference.Task is [Variables.Secret, ..]);
         if (!hasSecret && value is JsonValue && found is "a string" or "a number")
             found += $", {DocumentPath.Shorten(value.ToJsonString())}";
@@ -169,7 +183,7 @@ internal static class ArgumentTypes
         return $"'{place}' must be {Describe(type)}, and {says} {found}: correct it.";
     }
 
-    // Text around a reference makes a string, so only a whole reference may stand for another type.
+    // Text around a reference always produces a string, so only a whole reference can stand for another type.
     private static bool IsReference(JsonNode? value) =>
         IsText(value) && ValueTemplate.IsIn(value!.GetValue<string>()) && ValueTemplate.Parse(value.GetValue<string>(), out _) is null or { Whole: not null };
 

@@ -6,21 +6,22 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Tools;
 
 /// <summary>
-/// The tools that need nothing but their arguments. Pure: the same arguments give the same bytes on every node and in the simulator;
-/// a wait is part of the answer, not a thing done here. Never throws on arguments.
+/// Implements the <c>builtin:</c> tools, which need nothing but their arguments. They are pure functions, so they produce the same bytes on
+/// every node and in the simulator. A delay is returned as part of the outcome, and the host does the waiting. Invalid arguments never
+/// cause an exception.
 /// </summary>
 public static class BuiltinTools
 {
-    /// <summary>Code of <c>builtin:fail</c> where the arguments name none.</summary>
+    /// <summary>The error code of <c>builtin:fail</c> if its arguments specify none.</summary>
     public const string DefaultFailCode = "TASK_FAILED";
 
-    /// <summary>A sum outside what a <see cref="JsonNumber"/> can hold.</summary>
+    /// <summary>The error code for a sum that a <see cref="JsonNumber"/> can't represent.</summary>
     public const string Overflow = "OVERFLOW";
 
-    /// <summary>True when <see cref="Run"/> can run it.</summary>
+    /// <summary>Returns true if <see cref="Run"/> can run the tool.</summary>
     public static bool Has(string tool) => tool.StartsWith("builtin:", StringComparison.Ordinal) && ToolCatalog.Find(tool) is not null;
 
-    /// <summary>Runs <paramref name="tool"/> on arguments whose references are resolved.</summary>
+    /// <summary>Runs <paramref name="tool"/>. The references in the arguments must already be resolved.</summary>
     public static ToolOutcome Run(string tool, JsonObject arguments)
     {
         if (!Has(tool) || ToolCatalog.Find(tool) is not { } signature)
@@ -57,12 +58,12 @@ public static class BuiltinTools
             if (!JsonNumber.TryAdd(total, number, out total))
                 return ToolOutcome.Failed(Overflow, $"The sum has more than {JsonNumber.DigitsMax} digits or reaches 1e{JsonNumber.MagnitudeMax}: sum smaller numbers.");
         }
-        // An exponent is for those who write one.
+        // The result uses an exponent only if one of the values did.
         var hasExponent = values.Any(static value => value!.ToJsonString().AsSpan().ContainsAny('e', 'E'));
         return ToolOutcome.Succeeded(JsonNode.Parse(hasExponent ? total.ToString() : total.ToPlainText()));
     }
 
-    // The separator stands once in the arguments, and may stand a million times in the result.
+    // The length is checked first, because a separator that occurs once in the arguments can occur a million times in the result.
     private static ToolOutcome Concat(JsonArray values, string separator)
     {
         var texts = values.Select(ValueTemplate.TextOf).ToList();

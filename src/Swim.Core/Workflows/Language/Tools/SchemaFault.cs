@@ -2,15 +2,15 @@ using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Workflows.Tools;
 
-/// <summary>A part of a task's arguments that does not fit the schema of its tool.</summary>
-/// <param name="Steps">The names of members and the indexes of elements that lead to it.</param>
-/// <param name="Message">What is wrong.</param>
+/// <summary>Describes a part of a task's arguments that violates the JSON Schema of its tool.</summary>
+/// <param name="Steps">The path to the value, as member names (strings) and element indexes (integers).</param>
+/// <param name="Message">The error message.</param>
 public sealed record SchemaFault(IReadOnlyList<object> Steps, string Message)
 {
-    /// <summary>What was probably meant, which <see cref="Message"/> ends by asking for; empty where nothing is near.</summary>
+    /// <summary>The name that <see cref="Message"/> suggests at its end, or an empty string if no name is similar.</summary>
     public string Suggestion { get; init; } = "";
 
-    /// <summary>Where it stands in the document.</summary>
+    /// <summary>Returns the error's location in the document, given the location of the task's arguments.</summary>
     internal PlacedNode PlaceIn(PlacedNode arguments) => Steps.Aggregate(arguments, static (place, step) =>
         step is int index ? place.Item(index) : place.NameOf(place.Node.Members.First(member => step.Equals(member.Name))));
 }

@@ -3,40 +3,47 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Tools;
 
-/// <summary>The tools that this version runs, with their arguments; the same on every node.</summary>
+/// <summary>
+/// Lists the tools that are built into the nodes, with their parameters and the shapes of their outputs. Documents are validated against
+/// this list, which is the same on every node of a version.
+/// </summary>
 public static class ToolCatalog
 {
-    /// <summary>Answers <c>value</c>.</summary>
+    /// <summary>Returns <c>value</c>.</summary>
     public const string Echo = "builtin:echo";
 
-    /// <summary>Waits <c>ms</c>, then answers <c>value</c> (default null).</summary>
+    /// <summary>Waits for <c>ms</c> milliseconds, and then returns <c>value</c> (null by default).</summary>
     public const string Delay = "builtin:delay";
 
-    /// <summary>Fails with <c>message</c>, <c>code</c> (default TASK_FAILED), <c>retryable</c> (default true).</summary>
+    /// <summary>Fails with <c>message</c>, <c>code</c> (TASK_FAILED by default) and <c>retryable</c> (true by default).</summary>
     public const string Fail = "builtin:fail";
 
-    /// <summary>Answers the exact sum of <c>values</c>.</summary>
+    /// <summary>Returns the exact sum of <c>values</c>.</summary>
     public const string Sum = "builtin:sum";
 
-    /// <summary>Answers the text of all <c>values</c> with <c>separator</c> (default empty) between them.</summary>
+    /// <summary>Joins <c>values</c> into one string, with <c>separator</c> (empty by default) between them.</summary>
     public const string Concat = "builtin:concat";
 
-    /// <summary>Runs a program; off unless the node allows it.</summary>
+    /// <summary>Runs a program. It is disabled unless the node allows it.</summary>
     public const string Shell = "shell:exec";
 
-    /// <summary>Asks an HTTP server for something.</summary>
+    /// <summary>Sends an HTTP GET request.</summary>
     public const string HttpGet = "http:get";
 
-    /// <summary>Sends something to an HTTP server.</summary>
+    /// <summary>Sends an HTTP POST request.</summary>
     public const string HttpPost = "http:post";
 
-    /// <summary>Answers <c>value</c>, on nodes of the next language level: shows how a tool is added.</summary>
+    /// <summary>
+    /// Returns <c>value</c>, but exists only on test nodes that support the next language level. It shows how a new tool is added.
+    /// </summary>
     internal const string Trial = "builtin:trial";
 
-    /// <summary>What a node announces that runs <see cref="Shell"/>.</summary>
+    /// <summary>The capability that a node announces if it runs <see cref="Shell"/>.</summary>
     public const string ShellCapability = "shell";
 
-    /// <summary>What a node announces that runs <see cref="HttpGet"/> and <see cref="HttpPost"/>; nodes of earlier versions do not.</summary>
+    /// <summary>
+    /// The capability that a node announces if it runs <see cref="HttpGet"/> and <see cref="HttpPost"/>. Nodes of earlier versions don't.
+    /// </summary>
     public const string HttpCapability = "http";
 
     private static readonly ToolParameter[] HttpParameters = [new("url", ArgumentType.Address, true), new("headers", ArgumentType.TextMap, false), new("body", ArgumentType.Any, false)];
@@ -47,7 +54,7 @@ public static class ToolCatalog
         ("status", ValueShape.Number), ("headers", ValueShape.Headers), ("body", ValueShape.Text), ("body_base64", ValueShape.Text),
         ("body_encoding", ValueShape.Text), ("body_text", ValueShape.Text), ("json", ValueShape.Unknown));
 
-    /// <summary>What <see cref="Shell"/> answers with <c>output: json</c>.</summary>
+    /// <summary>The shape of the output of <see cref="Shell"/> with <c>output: json</c>.</summary>
     internal static readonly ValueShape ShellOutputWithJson =
         ValueShape.WithMembers([.. ShellOutput.Names.Select(static name => (name, ShellOutput.Step(name)!)), ("json", ValueShape.Unknown)]);
 
@@ -67,14 +74,16 @@ public static class ToolCatalog
         new(Trial, [new("value", ArgumentType.Any, true)]) { Output = null, Level = LanguageLevel.Trial },
     ];
 
-    /// <summary>All names, in the order of the documentation.</summary>
+    /// <summary>The names of the tools that this version supports, in the order of the documentation.</summary>
     public static IEnumerable<string> Names =>
         All.Where(static signature => signature.Level <= LanguageLevel.Spoken).Select(static signature => signature.Tool);
 
-    /// <summary>The tool of that name, of whatever level; null when there is none.</summary>
+    /// <summary>Returns the tool with this name, regardless of its language level, or null if there is none.</summary>
     public static ToolSignature? Find(string tool) => Array.Find(All, signature => signature.Tool == tool);
 
-    /// <summary>The capability that a node must announce to be given tasks of that tool; null when every node can run it.</summary>
+    /// <summary>
+    /// Returns the capability that a node must announce to receive tasks with this tool, or null if every node can run it.
+    /// </summary>
     public static string? CapabilityFor(string tool) => tool switch
     {
         Shell => ShellCapability,
@@ -82,16 +91,20 @@ public static class ToolCatalog
         _ => null,
     };
 
-    /// <summary>All capabilities that a node must announce for a task: that of its tool, and those that it names.</summary>
+    /// <summary>
+    /// Returns all capabilities that a node must announce to run a task: that of the tool, and those that the task lists.
+    /// </summary>
     public static string[] CapabilitiesFor(TaskNeed need) =>
         CapabilityFor(need.Tool) is { } ofTool ? [ofTool, .. need.CapabilityList()] : need.CapabilityList();
 
-    /// <summary>True where the part behind the colon is that of a built-in tool, and the part before it nearly is.</summary>
+    /// <summary>Returns true if the name would be that of a built-in tool, apart from a typo in the part before the colon.</summary>
     internal static bool IsMisspelt(string tool) =>
         WorkerTool.PoolOf(tool) is var pool && NearestName.Of(pool, WorkerTool.Reserved) is { } meant
         && Find(meant + tool[pool.Length..]) is not null;
 
-    /// <summary>What somebody who wrote <paramref name="tool"/> probably meant, as a sentence; may be empty.</summary>
+    /// <summary>
+    /// Returns a sentence that suggests the built-in tool that <paramref name="tool"/> probably means, or an empty string.
+    /// </summary>
     public static string Suggest(string tool) => Near(tool).ToString();
 
     internal static Wording Near(string tool)

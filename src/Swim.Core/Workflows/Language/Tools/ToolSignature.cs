@@ -3,53 +3,66 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Tools;
 
-/// <summary>One argument of a tool.</summary>
-/// <param name="Name">Its name in <c>arguments</c>.</param>
-/// <param name="Type">What it must be.</param>
-/// <param name="IsRequired">False: it may be left out.</param>
+/// <summary>One parameter of a built-in tool.</summary>
+/// <param name="Name">The parameter's name in <c>arguments</c>.</param>
+/// <param name="Type">The type that the argument must have.</param>
+/// <param name="IsRequired">True if the argument must be present.</param>
 public sealed record ToolParameter(string Name, ArgumentType Type, bool IsRequired);
 
-/// <summary>An argument that does not fit.</summary>
-/// <param name="Parameter">Its name; null when one is missing.</param>
-/// <param name="Inner">The element's index or the member's name inside it; null when the argument itself is meant.</param>
-/// <param name="Message">What is wrong and what to do.</param>
+/// <summary>Describes an invalid or missing argument of a built-in tool.</summary>
+/// <param name="Parameter">The argument's name, or null if the error is a missing argument.</param>
+/// <param name="Inner">The index or name of the invalid element within the argument, or null if the argument itself is invalid.</param>
+/// <param name="Message">A message that says what is wrong and how to fix it.</param>
 public sealed record ArgumentFault(string? Parameter, string? Inner, string Message)
 {
-    /// <summary>What was probably meant, which <see cref="Message"/> ends by asking for; empty where nothing is near.</summary>
+    /// <summary>The name that <see cref="Message"/> suggests at its end, or an empty string if no name is similar.</summary>
     public string Suggestion { get; init; } = "";
 }
 
-/// <summary>The arguments a tool takes; checked at submission as far as they are known, and again before it runs.</summary>
-/// <param name="Tool">Its full name, <c>server:name</c>.</param>
-/// <param name="Parameters">In the order of the documentation.</param>
+/// <summary>
+/// The parameters and output shape of a built-in tool. Arguments are checked against it at submission, as far as they are known, and again
+/// before the tool runs.
+/// </summary>
+/// <param name="Tool">The tool's full name, such as <c>builtin:echo</c>.</param>
+/// <param name="Parameters">The parameters, in the order of the documentation.</param>
 public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Parameters)
 {
-    /// <summary>What it answers, as far as that is known before it runs; null where it answers its argument <c>value</c>.</summary>
+    /// <summary>
+    /// The shape of the output, as far as it is known in advance. It is null if the tool returns its argument <c>value</c>.
+    /// </summary>
     public ValueShape? Output { get; init; } = ValueShape.Unknown;
 
-    /// <summary>The language level (<see cref="LanguageLevel"/>) that has it.</summary>
+    /// <summary>The <see cref="LanguageLevel"/> that introduced the tool.</summary>
     public int Level { get; init; }
 
-    /// <summary>Everything wrong with <paramref name="arguments"/>. With <paramref name="allowReferences"/> an <c>$OUTPUT[...]</c> fits any type.</summary>
+    /// <summary>
+    /// Returns all errors in <paramref name="arguments"/>. If <paramref name="allowReferences"/> is true, a reference such as
+    /// <c>$OUTPUT[...]</c> matches any type.
+    /// </summary>
     public IEnumerable<ArgumentFault> Check(JsonObject arguments, bool allowReferences) => Check(arguments, allowReferences, null);
 
-    /// <summary>Everything wrong with arguments that somebody just wrote, besides what <see cref="Check(JsonObject, bool)"/> finds: addresses that are none.</summary>
+    /// <summary>
+    /// Returns an error for each invalid URL. Newly submitted arguments need this check in addition to
+    /// <see cref="Check(JsonObject, bool)"/>.
+    /// </summary>
     public IEnumerable<ArgumentFault> CheckAddresses(JsonObject arguments) => Parameters
         .Where(static parameter => parameter.Type == ArgumentType.Address)
         .Select(parameter => (parameter.Name, Fault: ArgumentTypes.AddressFault(arguments[parameter.Name])))
         .Where(static found => found.Fault is not null)
         .Select(found => new ArgumentFault(found.Name, null, $"{Tool}: '{found.Name}' {found.Fault}"));
 
-    /// <summary>Numbers and booleans of a document become text, as they are written, where the tool wants text; in place.</summary>
+    /// <summary>
+    /// Converts a document's numbers and Booleans to strings in place, wherever the tool expects a string. Numbers keep their spelling.
+    /// </summary>
     public void ConvertLiterals(JsonObject arguments)
     {
         foreach (var parameter in Parameters) ArgumentTypes.ToText(arguments, parameter, static value => value.ToJsonString());
     }
 
     /// <summary>
-    /// Makes arguments whose references are replaced ready for the tool, in place: where it wants text, a number or boolean becomes text, and
-    /// where it wants a number, text that is one becomes a number. Gives the first thing that does not fit all the same, or null.
-    /// <paramref name="written"/>, the arguments with their references, lets the message name one.
+    /// Prepares resolved arguments for the tool, in place. Numbers and Booleans become strings where the tool expects a string, and numeric
+    /// strings become numbers where it expects a number. Returns the first remaining error, or null. <paramref name="written"/> has the
+    /// unresolved arguments, so that the message can name a reference.
     /// </summary>
     public ArgumentFault? Prepare(JsonObject arguments, JsonObject? written = null)
     {
@@ -61,7 +74,7 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
         return Check(arguments, allowReferences: false, written).FirstOrDefault();
     }
 
-    /// <summary>Numbers and booleans that a document has in quotes lose them where the tool wants no text; in place.</summary>
+    /// <summary>Converts quoted numbers and Booleans in place, wherever the tool expects those types.</summary>
     internal void Unquote(JsonObject arguments)
     {
         foreach (var parameter in Parameters)

@@ -1,6 +1,8 @@
 namespace Swim.Core.Workflows.Expressions.Functions;
 
-/// <summary>CEL counts the characters of a string in code points; .NET counts in UTF-16 units.</summary>
+/// <summary>
+/// Measures and indexes strings in Unicode code points, as the expression language CEL requires, whereas .NET uses UTF-16 code units.
+/// </summary>
 internal static class CodePoints
 {
     public static long Count(ReadOnlySpan<char> text)
@@ -10,7 +12,10 @@ internal static class CodePoints
         return count;
     }
 
-    /// <summary>Where the code point with this index begins. The end of the text is a place too; null outside.</summary>
+    /// <summary>
+    /// Returns the UTF-16 offset of the code point with this index. The index just past the last code point is valid too. Returns null if
+    /// the index is out of range.
+    /// </summary>
     public static int? Offset(string text, long index)
     {
         var offset = 0;

@@ -6,10 +6,13 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Functions;
 
-/// <summary>The functions that turn one type into another.</summary>
+/// <summary>
+/// The type conversion functions of the expression language (CEL), such as <c>int</c>, <c>string</c> and <c>json</c>. Each function charges
+/// its work to the evaluation's <c>StepBudget</c>, and returns an <c>ErrorValue</c> for input that it can't convert.
+/// </summary>
 internal static class Conversions
 {
-    // The reader finds bad syntax by an exception, which is slow.
+    // The extra cost of invalid JSON. The parser reports it with an exception, which is slow.
     private const int BadJsonSteps = 5000;
 
     public static readonly Function[] All =
@@ -24,7 +27,7 @@ internal static class Conversions
         new("json", [Kinds.Text], call => ReadJson(call.Text(0), call.Budget)) { Steps = 20 },
     ];
 
-    /// <summary>A string as it is; a list or map as canonical JSON.</summary>
+    /// <summary>Converts a value to a string. A string is returned unchanged, and a list or map becomes canonical JSON.</summary>
     public static Value ToText(Value value, Budget budget)
     {
         if (value is TextValue) return value;
@@ -74,7 +77,8 @@ internal static class Conversions
         };
     }
 
-    // The reader checks numbers that are very long or have an exponent by arithmetic on all their digits.
+    // Charges for parsing JSON in advance. Numbers that are very long or have an exponent cost extra, because the parser checks them with
+    // arithmetic on all their digits.
     private static void PayForJson(ReadOnlySpan<char> text, Budget budget)
     {
         budget.Spend(text.Length);

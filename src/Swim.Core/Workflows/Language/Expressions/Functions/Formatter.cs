@@ -5,7 +5,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Functions;
 
-/// <summary>One call of <c>format</c>, of CEL's string extension.</summary>
+/// <summary>
+/// Performs one call of the expression function <c>format</c>, the printf-style function of CEL's string extension. All output is charged
+/// to the evaluation's budget before it is built.
+/// </summary>
 internal sealed class Formatter(Budget budget)
 {
     private const int PrecisionDefault = 6;
@@ -19,6 +22,7 @@ internal sealed class Formatter(Budget budget)
         budget.BuildText(layout.Length);
         for (var (at, used) = (0, 0); at < layout.Length; at++)
         {
+            // Copy ordinary characters and the escape %%. Any other % starts a clause, which consumes the next argument.
             if (layout[at] != '%' || (++at < layout.Length && layout[at] == '%')) _result.Append(layout[at]);
             else if (used == arguments.Count) return new Failure("format() has more clauses than values");
             else if (AppendClause(layout, ref at, arguments[used++]) is { } failure) return failure;

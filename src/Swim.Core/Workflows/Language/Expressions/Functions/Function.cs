@@ -4,18 +4,19 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Functions;
 
 /// <summary>
-/// A function of the language. <c>x.f(y)</c> is <c>f(x, y)</c>. The body sees only arguments of the types that it asks for, and one
-/// reading of each string among them is paid.
+/// A built-in function of the expression language, with the types that each parameter accepts. The call <c>x.f(y)</c> is the same as
+/// <c>f(x, y)</c>. <c>Invoke</c> checks the arguments' types and charges for one pass over each string argument, so the body doesn't have
+/// to.
 /// </summary>
 internal sealed record Function(string Name, Kinds[] Parameters, Func<Call, Value> Body)
 {
-    /// <summary>How many of the last parameters may be left out.</summary>
+    /// <summary>The number of trailing parameters that are optional.</summary>
     public int Optional { get; init; }
 
-    /// <summary>Several arguments are taken as one list.</summary>
+    /// <summary>True if several arguments are collected into one list, as in <c>max(1, 2, 3)</c>.</summary>
     public bool Gathers { get; init; }
 
-    /// <summary>The price of a call, beside that of the sizes.</summary>
+    /// <summary>The fixed cost of a call in steps, in addition to costs that depend on the arguments' sizes.</summary>
     public int Steps { get; init; } = 4;
 
     public Value Invoke(Call call)
@@ -30,7 +31,9 @@ internal sealed record Function(string Name, Kinds[] Parameters, Func<Call, Valu
     }
 }
 
-/// <summary>The arguments of one call, and what the evaluation lends to it.</summary>
+/// <summary>
+/// The arguments of one call of a <c>Function</c>, together with the budget and the regular expression cache of the current evaluation.
+/// </summary>
 internal readonly record struct Call(Value[] Arguments, Budget Budget, Patterns Patterns)
 {
     public int Count => Arguments.Length;
@@ -45,7 +48,10 @@ internal readonly record struct Call(Value[] Arguments, Budget Budget, Patterns 
 
     public ListValue List(int index) => (ListValue)this[index];
 
-    /// <summary>Pays for a string afterwards: only for one that cannot be much longer than the arguments.</summary>
+    /// <summary>
+    /// Charges for a string that has already been built, and returns it. Use this only if the string can't be much longer than the
+    /// arguments.
+    /// </summary>
     public Value Built(string text)
     {
         Budget.BuildText(text.Length);

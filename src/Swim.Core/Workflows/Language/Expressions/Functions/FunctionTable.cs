@@ -1,6 +1,6 @@
 namespace Swim.Core.Workflows.Expressions.Functions;
 
-/// <summary>All functions by name.</summary>
+/// <summary>Lists all built-in functions of the expression language, so that the parser can look them up by name.</summary>
 internal static class FunctionTable
 {
     public static IReadOnlyList<Function> All { get; } =

@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Functions;
 
-/// <summary>The functions that build, reshape and aggregate lists.</summary>
+/// <summary>
+/// The functions of the expression language that build, reshape and aggregate lists. Each function charges its work to the evaluation's
+/// <c>StepBudget</c>.
+/// </summary>
 internal static class ListFunctions
 {
     public static readonly Function[] All =
@@ -53,6 +56,7 @@ internal static class ListFunctions
         return sum is NumberValue total ? total.Real / call.List(0).Count : sum;
     }
 
+    /// <summary>Creates a function that returns the minimum if <c>sign</c> is -1, or the maximum if it is 1.</summary>
     private static Function Extreme(string name, Kinds kinds, int sign) =>
         new(name, [Kinds.List | Kinds.Number], call => call[0] is ListValue ? Best(name, kinds, sign, call) : call[0]) { Gathers = true };
 
@@ -71,7 +75,7 @@ internal static class ListFunctions
     private static Value Flatten(Call call) =>
         ListValue.Collect(call.List(0).Items().SelectMany(item => item is ListValue inner ? inner.Items() : [item]), call.Budget);
 
-    // The sort is stable, so the first of equal neighbours is the one that came first.
+    // Finds duplicates by sorting the indexes. The sort is stable, so the first occurrence of each value is kept.
     private static ListValue Distinct(Call call)
     {
         var items = Copy(call);

@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Functions;
 
-/// <summary>CEL's math extension. IEEE 754 fixes each of these results, so no machine rounds otherwise.</summary>
+/// <summary>
+/// The functions of CEL's math extension, for the expression language. IEEE 754 specifies each of their results exactly, so every node
+/// computes the same value.
+/// </summary>
 internal static class MathFunctions
 {
     private const int IntBits = 64;

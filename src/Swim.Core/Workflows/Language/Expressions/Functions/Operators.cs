@@ -4,7 +4,8 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Functions;
 
 /// <summary>
-/// The operators that need all their operands. Unlike in CEL, arithmetic mixes ints and doubles: JSON cannot tell 3.0 from 3.
+/// Implements the operators of the expression language that evaluate all their operands, which excludes <c>&amp;&amp;</c>, <c>||</c> and
+/// <c>?:</c>. Unlike in standard CEL, arithmetic can mix ints and doubles, because JSON doesn't distinguish 3.0 from 3.
 /// </summary>
 internal static class Operators
 {
@@ -18,6 +19,7 @@ internal static class Operators
         _ => Failure.Needs("'-'", Kinds.Number, operand),
     };
 
+    // The helpers return null if the operator isn't defined for the operands' types.
     public static Value Binary(string symbol, Value left, Value right, Budget budget) => symbol switch
     {
         "==" => ValueOrder.AreEqual(left, right, budget),

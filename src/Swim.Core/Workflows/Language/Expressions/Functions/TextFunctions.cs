@@ -3,7 +3,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Functions;
 
-/// <summary>The functions on strings: those of CEL, its string extension, and <c>lines</c>.</summary>
+/// <summary>
+/// The string functions of the expression language: those of CEL and its string extension, and <c>lines</c>. Indexes count Unicode code
+/// points, and each function charges its work to the evaluation's <c>StepBudget</c>.
+/// </summary>
 internal static class TextFunctions
 {
     private const Kinds Text = Kinds.Text;
@@ -67,7 +70,7 @@ internal static class TextFunctions
         for (var i = 0; i < to.Length; i++) to[i] = switches(from[i]) ? (char)(from[i] ^ ('a' - 'A')) : from[i];
     });
 
-    // The empty string occurs before each character and at the end.
+    // Returns the offsets of non-overlapping matches. The empty string matches before each character and at the end.
     private static IEnumerable<int> Occurrences(string text, string part, Budget budget)
     {
         budget.Search(text, part);

@@ -3,7 +3,8 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Functions;
 
 /// <summary>
-/// Timestamps, durations and their parts. Zones are fixed offsets: the rules of named ones differ from machine to machine.
+/// The functions of the expression language that create timestamps and durations, and extract their parts. Only fixed offsets are supported
+/// as time zones, because the rules of named zones differ between machines.
 /// </summary>
 internal static class TimeFunctions
 {
@@ -39,6 +40,7 @@ internal static class TimeFunctions
         return DurationValue.Parse(text);
     }
 
+    /// <summary>Creates a function that extracts one part of a timestamp or, if <c>ofDuration</c> is given, of a duration.</summary>
     private static Function Part(string name, Func<TimestampValue, long> ofTimestamp, Func<long, long>? ofDuration = null)
     {
         return new(name, [ofDuration is null ? Kinds.Timestamp : Kinds.Time, Kinds.Text], Read) { Optional = 1, Steps = 12 };

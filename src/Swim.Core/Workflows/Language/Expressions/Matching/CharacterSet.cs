@@ -3,7 +3,8 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Matching;
 
 /// <summary>
-/// The code points that one state takes. Case is known only for ASCII: the tables of Unicode change with the runtime.
+/// A character class in a regular expression: the code points that one <c>PatternState</c> accepts. Case is ignored only for ASCII, because
+/// the Unicode tables differ between versions of the runtime.
 /// </summary>
 internal sealed class CharacterSet((int First, int Last)[] ranges, bool negated, bool ignoresCase)
 {

@@ -3,14 +3,18 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Matching;
 
 /// <summary>
-/// Follows all paths of an automaton at once (Thompson 1968): linear in the text, and every state that is visited is paid. The
-/// framework's engines can be stopped only by a clock, and even the one without backtracking can run for most of a minute.
+/// Searches a string for a compiled regular expression, for the expression function <c>matches</c>. It follows all paths through the
+/// automaton at once (Thompson 1968), so the time is linear in the text, and it charges the budget for the states that it visits. The .NET
+/// engines aren't used because only a clock can stop them, and even the non-backtracking engine can run for most of a minute.
 /// </summary>
 internal sealed class Matcher(PatternState[] states, Budget budget)
 {
     private const int VisitsPerStep = 2;
 
+    // For each state, the last round in which it was visited. There is one round for each position in the text.
     private readonly int[] _visitedInRound = new int[states.Length];
+
+    // The states to visit at the current position, and at the next position.
     private Stack<int> _now = new();
     private Stack<int> _next = new();
     private int _round;
@@ -28,7 +32,8 @@ internal sealed class Matcher(PatternState[] states, Budget budget)
         return Advance(before, -1);
     }
 
-    // True when a path has left the last state.
+    // Processes one position, between the code points before and after (-1 outside the text). State 0 is always added, because a match can
+    // start anywhere. Returns true if a path has passed the last state, which is a match.
     private bool Advance(int before, int after)
     {
         var (visits, found) = (1, false);

@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Matching;
 
-/// <summary>Builds the automaton of a pattern in the syntax of RE2, which CEL prescribes. Faults are left in the reader.</summary>
+/// <summary>
+/// Compiles a regular expression in RE2 syntax, which CEL requires, to the automaton that <c>PatternMatcher</c> runs. Syntax errors are
+/// recorded in the <c>PatternReader</c>.
+/// </summary>
 internal sealed class PatternCompiler(PatternReader reader, Budget budget)
 {
     private const int StateSteps = 4;
@@ -16,6 +19,9 @@ internal sealed class PatternCompiler(PatternReader reader, Budget budget)
         return [.. states];
     }
 
+    /// <summary>
+    /// Compiles alternatives. Each branch but the last starts with a fork to the next branch, and ends with a jump to the common end.
+    /// </summary>
     private List<PatternState> ReadChoice(int depth)
     {
         var (states, exits) = (new List<PatternState>(), new List<int>());
@@ -43,9 +49,12 @@ internal sealed class PatternCompiler(PatternReader reader, Budget budget)
         return states;
     }
 
+    /// <summary>
+    /// Appends the required copies of a part, and then either optional copies up to <c>max</c>, or a loop if there is no maximum.
+    /// </summary>
     private void Repeat(List<PatternState> states, List<PatternState> part, int least, int? most)
     {
-        // Whether a repetition is lazy does not change whether there is a match.
+        // Lazy repetitions are accepted and treated as greedy, because that doesn't change whether there is a match.
         reader.TryTake("?");
         if (most < least) reader.Fail("a count that ends before it starts");
         var copies = most ?? Math.Max(1, least);

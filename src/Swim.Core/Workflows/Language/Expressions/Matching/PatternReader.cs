@@ -3,12 +3,15 @@ using System.Text;
 
 namespace Swim.Core.Workflows.Expressions.Matching;
 
-/// <summary>Reads the characters, classes and counts of a pattern. After a fault it is at the end.</summary>
+/// <summary>
+/// Reads the characters, character classes and repetition counts of a regular expression for <c>PatternCompiler</c>. After an error, it
+/// behaves as if it were at the end of the pattern, so that compilation stops.
+/// </summary>
 internal sealed class PatternReader(string pattern)
 {
     private int _at;
 
-    /// <summary>The first one; it completes "The pattern has".</summary>
+    /// <summary>The first error, or null. It completes a sentence that starts with "The pattern has".</summary>
     public string? Fault { get; private set; }
 
     public ReadOnlySpan<char> Rest => Fault is null ? pattern.AsSpan(_at) : [];
@@ -24,7 +27,10 @@ internal sealed class PatternReader(string pattern)
         return true;
     }
 
-    /// <summary>Null if no repetition follows. Braces that hold no count are plain characters.</summary>
+    /// <summary>
+    /// Reads a quantifier, or returns null if none follows. <c>Max</c> is null if there is no upper bound. Braces that contain no count are
+    /// literal characters.
+    /// </summary>
     public (int Least, int? Most)? ReadCount()
     {
         if (TryTake("*")) return (0, null);

@@ -1,8 +1,9 @@
 namespace Swim.Core.Workflows.Expressions.Matching;
 
 /// <summary>
-/// A state of the automaton of a pattern. It takes one character of a set; or it checks the characters before and after the place,
-/// which are -1 outside the text; or it forks. Targets are distances, so a part can be copied as it is.
+/// One state in the automaton of a regular expression. A state either consumes one character from <c>Characters</c>, checks an
+/// <c>Anchor</c> against the characters before and after the position (-1 outside the text), or forks. The two targets are relative
+/// offsets, so a part of an automaton can be copied unchanged.
 /// </summary>
 internal readonly record struct PatternState(CharacterSet? Takes = null, Func<int, int, bool>? Checks = null, int One = 1, int Other = 1)
 {

@@ -4,7 +4,8 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Matching;
 
 /// <summary>
-/// The regular expressions of one evaluation. Nothing is shared between evaluations, so a price never depends on what ran before.
+/// Compiles and caches the regular expressions of one evaluation. Nothing is shared between evaluations, so the cost in steps never depends
+/// on what a node has evaluated before.
 /// </summary>
 internal sealed class Patterns(Budget budget)
 {

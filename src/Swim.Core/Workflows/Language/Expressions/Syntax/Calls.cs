@@ -2,10 +2,12 @@ using Swim.Core.Workflows.Expressions.Functions;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>Checks the name and the number of arguments of a call, and makes its term.</summary>
+/// <summary>
+/// Checks the name and the number of arguments of a function call while an expression is parsed, and builds the call's syntax node.
+/// </summary>
 internal static class Calls
 {
-    /// <summary>All that can be called.</summary>
+    /// <summary>The names of all functions and macros.</summary>
     public static IReadOnlyList<string> Known { get; } =
         [.. FunctionTable.All.Select(function => function.Name), .. LoopForm.All.Select(form => form.Name), "has", "default"];
 
@@ -14,7 +16,7 @@ internal static class Calls
         if (!Known.Contains(name.Text)) throw name.Fault($"The function {name.Shown} is unknown", Hints.ForFunction(name.Text, Known));
     }
 
-    /// <summary><c>f(x, y)</c>, of a known name.</summary>
+    /// <summary>Binds a call of the form <c>f(x, y)</c>. The name must be known.</summary>
     public static Term Global(Token name, Term[] arguments)
     {
         if (name.Text == "has" && arguments is [Chain { Links: [.. var path, IndexLink last] } chain])
@@ -23,9 +25,10 @@ internal static class Calls
         return new Chain(arguments[0], [link]);
     }
 
-    /// <summary><c>.f(y)</c>, of a known name.</summary>
+    /// <summary>Binds a call of the form <c>x.f(y)</c>. The name must be known.</summary>
     public static Link Method(Token name, Term[] arguments) => Bind(name, arguments, arguments.Length, beforeDot: 1);
 
+    // argumentCount is the number of arguments in the parentheses. receiverCount is 1 for x.f(y), and 0 for f(x, y).
     private static Link Bind(Token name, Term[] others, int written, int beforeDot)
     {
         if (name.Text == "has") throw name.Fault("has() takes one field, as in has($INPUT.name)");

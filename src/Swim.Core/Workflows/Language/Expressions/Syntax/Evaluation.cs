@@ -4,7 +4,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>The state of one evaluation; the terms themselves have none.</summary>
+/// <summary>
+/// Holds the mutable state of one evaluation of an <c>Expression</c>: its budget, and the values of variables. The syntax tree itself is
+/// immutable, so it can be shared.
+/// </summary>
 internal sealed class Evaluation(
     IReadOnlyList<ExpressionVariable> variables, Func<ExpressionVariable, DocumentNode> read, Func<long, bool>? mayBuild)
 {
@@ -16,9 +19,10 @@ internal sealed class Evaluation(
 
     public Patterns Patterns => field ??= new Patterns(Budget);
 
-    /// <summary>What the names of loops stand for. Each level has at most two.</summary>
+    /// <summary>The current values of the loop variables, by slot. Each nesting level has at most two.</summary>
     public Value[] Locals => field ??= new Value[2 * ExpressionLimits.LevelsMax];
 
+    /// <summary>Returns the value of a variable such as <c>$INPUT</c>, which is read on first use.</summary>
     public Value Variable(int slot) => _variables[slot] ??= Value.Of(read(variables[slot]), Budget);
 
     public Value Of(Term term)
@@ -27,7 +31,7 @@ internal sealed class Evaluation(
         return term.Evaluate(this);
     }
 
-    /// <summary>Gives a failure its place, unless it has one.</summary>
+    /// <summary>If the value is an error without a position, sets its position in the expression's text. Returns the value.</summary>
     public Value Placed(Value value, int at)
     {
         if (value is not Failure { At: null } failure) return value;

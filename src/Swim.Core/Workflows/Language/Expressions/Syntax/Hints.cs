@@ -2,10 +2,12 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>What to say to somebody who writes as in another language.</summary>
+/// <summary>
+/// Provides hints for syntax errors in expressions, for users who write the syntax of another language, such as Python or GitHub Actions.
+/// </summary>
 internal static class Hints
 {
-    /// <summary>A sentence that begins with a space, or nothing.</summary>
+    /// <summary>Returns the hint for an unexpected token. It is a sentence that starts with a space, or is empty.</summary>
     public static Wording For(string written) => written.ToLowerInvariant() switch
     {
         "and" or "&" => Wording.Asking("&&"),
@@ -22,7 +24,8 @@ internal static class Hints
     };
 
     /// <summary>
-    /// The variable that a bare word stands for, in GitHub Actions for one; <paramref name="field"/> is empty or what follows its dot.
+    /// Returns the variable that a bare word from another tool probably means, such as <c>$ITEM</c> for <c>matrix</c>, or null.
+    /// <paramref name="field"/> is the name after the word's dot, or empty.
     /// </summary>
     public static string? Variable(string word, string field) => word.ToLowerInvariant() switch
     {

@@ -3,10 +3,13 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>Cuts an expression into tokens. It checks length and nesting without recursion, before the parser starts.</summary>
+/// <summary>
+/// Splits an expression into tokens. It also checks the expression's length and nesting depth without recursion, so that the recursive
+/// parser can't overflow the stack.
+/// </summary>
 internal static class Lexer
 {
-    // Some are not CEL; as one token they get a better hint.
+    // Some of these symbols aren't valid CEL. Reading them as one token allows a better error message.
     private static readonly string[] LongSymbols = ["${{", "===", "!==", "==", "!=", "<=", ">=", "&&", "||", "<>", "??"];
 
     public static List<Token> Read(string text)
@@ -42,7 +45,7 @@ internal static class Lexer
         ? end
         : throw ExpressionException.At(at, $"The string {DocumentPath.Shorten(text[at..])} is not closed");
 
-    // Letters that follow belong to it, so that "5s" is refused as a whole.
+    // Letters that follow the digits are part of the token, so that "5s" is rejected as a whole.
     private static int EndOfNumber(string text, int at)
     {
         at = Skip(text, at, char.IsAsciiDigit);

@@ -3,20 +3,25 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>One operation of a <see cref="Chain"/>, at an index of the text.</summary>
+/// <summary>
+/// One operation in a <see cref="Chain"/> of an expression, such as <c>+ 2</c>, <c>[0]</c> or <c>.size()</c>. It is applied to the value
+/// that the chain has produced so far. <c>At</c> is its index in the expression's text, for error messages.
+/// </summary>
 internal abstract record Link(int At)
 {
-    /// <summary>False when a failure passes it by.</summary>
+    /// <summary>True if the operation is also applied to an <c>ErrorValue</c>. Otherwise it is skipped, and the error propagates.</summary>
     public virtual bool SeesFailures => false;
 
     public abstract Value Apply(Value value, Evaluation evaluation);
 }
 
+/// <summary>The operator <c>!</c> or a unary <c>-</c>.</summary>
 internal sealed record UnaryLink(int At, string Symbol) : Link(At)
 {
     public override Value Apply(Value value, Evaluation evaluation) => Operators.Unary(Symbol, value);
 }
 
+/// <summary>An arithmetic or comparison operator with its right operand.</summary>
 internal sealed record BinaryLink(int At, string Symbol, Term Right) : Link(At)
 {
     public override Value Apply(Value value, Evaluation evaluation)
@@ -26,7 +31,10 @@ internal sealed record BinaryLink(int At, string Symbol, Term Right) : Link(At)
     }
 }
 
-/// <summary>"Or" and "and". The decisive value on either side wins, also over a failure on the other.</summary>
+/// <summary>
+/// The operator <c>||</c> or <c>&amp;&amp;</c>. <c>Decisive</c> is the operand value that determines the result, which is true for
+/// <c>||</c>. As CEL specifies, that value on either side wins even over an error on the other side.
+/// </summary>
 internal sealed record LogicLink(int At, bool Decisive, Term Right) : Link(At)
 {
     public override bool SeesFailures => true;
@@ -40,7 +48,7 @@ internal sealed record LogicLink(int At, bool Decisive, Term Right) : Link(At)
     }
 }
 
-/// <summary><c>[key]</c> and <c>.name</c>.</summary>
+/// <summary>An index or field access, <c>[key]</c> or <c>.name</c>.</summary>
 internal sealed record IndexLink(int At, Term Key) : Link(At)
 {
     public override Value Apply(Value value, Evaluation evaluation)
@@ -50,6 +58,7 @@ internal sealed record IndexLink(int At, Term Key) : Link(At)
     }
 }
 
+/// <summary>The last access in a <c>has()</c> macro, which tests whether the field exists.</summary>
 internal sealed record HasLink(int At, Term Key) : Link(At)
 {
     public override Value Apply(Value value, Evaluation evaluation)
@@ -64,6 +73,7 @@ internal sealed record HasLink(int At, Term Key) : Link(At)
     }
 }
 
+/// <summary>The <c>default()</c> macro, which replaces a null or a missing field with the fallback.</summary>
 internal sealed record DefaultLink(int At, Term Fallback) : Link(At)
 {
     public override bool SeesFailures => true;
@@ -72,7 +82,7 @@ internal sealed record DefaultLink(int At, Term Fallback) : Link(At)
         value is NullValue or Failure { IsMissing: true } ? evaluation.Of(Fallback) : value;
 }
 
-/// <summary>A call with the value as its first argument.</summary>
+/// <summary>A function call whose first argument is the chain's value.</summary>
 internal sealed record CallLink(int At, Function Function, Term[] Others) : Link(At)
 {
     public override Value Apply(Value value, Evaluation evaluation)

@@ -1,5 +1,6 @@
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
+/// <summary>Specifies how a looping macro combines the results for the elements.</summary>
 internal enum LoopKind
 {
     All,
@@ -10,7 +11,10 @@ internal enum LoopKind
     ToMap,
 }
 
-/// <summary>How one of CEL's looping macros is written: first the names that it binds, then its terms.</summary>
+/// <summary>
+/// Describes the syntax of one of CEL's looping macros, such as <c>list.map(x, x * 2)</c>. Its arguments are <c>VariablesMin</c> to
+/// <c>VariablesMax</c> loop variables, followed by up to <c>TermsMax</c> expressions.
+/// </summary>
 internal sealed record LoopForm(string Name, LoopKind Kind, int NamesMin, int NamesMax, int TermsMax)
 {
     public static readonly LoopForm[] All =

@@ -3,8 +3,9 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
 /// <summary>
-/// A macro that runs over a list or map. One name stands for the element of a list or the key of a map; two stand for the index or
-/// key, and the element.
+/// Evaluates one of CEL's looping macros, such as <c>all</c>, <c>filter</c> or <c>map</c>, over a list or map. A single loop variable is
+/// the list's element or the map's key. With two (<c>HasKey</c>), the first is the index or key, and the second is the element. The
+/// variables are stored from <c>Slot</c> on, and <c>Body</c> is evaluated for each element that meets <c>Condition</c>.
 /// </summary>
 internal sealed record LoopLink(int At, LoopForm Form, int Slot, bool HasKey, Term? Condition, Term Body) : Link(At)
 {
@@ -43,7 +44,7 @@ internal sealed record LoopLink(int At, LoopForm Form, int Slot, bool HasKey, Te
         else locals[Slot] = ((ListValue)source)[index];
     }
 
-    // As with "or" and "and", a decisive element wins over the failures of others.
+    // As with || and &&, an element that determines the result wins over errors in other elements.
     private Value Decide(IEnumerable<Value> results, bool decisive)
     {
         Value? failure = null;
@@ -66,7 +67,7 @@ internal sealed record LoopLink(int At, LoopForm Form, int Slot, bool HasKey, Te
         return new BoolValue(count == 1);
     }
 
-    // The keys come in their order already.
+    // The keys arrive in sorted order. The results are lazy, so the loop variable still holds each result's key.
     private Value ToMap(IEnumerable<Value> results, Evaluation evaluation)
     {
         var entries = new List<(Value, Value)>();

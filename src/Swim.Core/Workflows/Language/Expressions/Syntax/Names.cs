@@ -3,14 +3,17 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>Resolves names to slots while an expression is parsed, so that evaluating looks none up.</summary>
+/// <summary>
+/// Assigns numbered slots to variables while an expression is parsed, so that evaluation needs no lookups by name. It handles both document
+/// variables such as <c>$INPUT</c>, and the variables of looping macros.
+/// </summary>
 internal sealed class Names
 {
     private readonly List<string> _locals = [];
 
     public List<ExpressionVariable> Variables { get; } = [];
 
-    /// <summary>The slot that the next name of a loop gets.</summary>
+    /// <summary>The slot of the next loop variable to be declared.</summary>
     public int NextSlot => _locals.Count;
 
     public void Declare(Token name, int firstSlot)
@@ -20,6 +23,7 @@ internal sealed class Names
         _locals.Add(name.Text);
     }
 
+    /// <summary>Removes a loop's variables when the loop's scope ends.</summary>
     public void Forget(int firstSlot) => _locals.RemoveRange(firstSlot, _locals.Count - firstSlot);
 
     public Term? Find(string word) => word switch
@@ -37,10 +41,12 @@ internal sealed class Names
         return new Variable(Variables.IndexOf(variable));
     }
 
-    /// <summary>The fault for the word that has just been taken.</summary>
+    /// <summary>Returns the error for an unknown name that was just consumed, with the most specific hint that applies.</summary>
     public ExpressionException Unknown(TokenReader tokens)
     {
         var word = tokens.Peek(-1);
+
+        // Detects a.b-c, in which b-c was probably meant as one field name.
         var isAfterHyphen = tokens.Peek(-2).Text == "-" && tokens.Peek(-2).At == word.At - 1 && tokens.Peek(-4).Text == ".";
         Wording[] hints =
         [

@@ -3,7 +3,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>CEL's numbers. The sign is a part of them, since the least int has no positive twin.</summary>
+/// <summary>
+/// Parses the number literals of an expression. A minus sign is parsed as part of the literal, because the smallest 64-bit integer has no
+/// positive counterpart.
+/// </summary>
 internal static class NumberLiteral
 {
     public static Value Read(Token token, bool negative)

@@ -1,11 +1,13 @@
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
 /// <summary>
-/// CEL's grammar by recursive descent. It recurses only into brackets, which the lexer has counted. All that repeats without
-/// brackets is read by a loop into a flat term.
+/// Parses the tokens of a CEL expression into a tree of <c>Term</c> nodes, by recursive descent. It recurses only into brackets, whose
+/// depth the lexer has limited. Anything that repeats without brackets, such as a series of operators, is parsed by a loop into one flat
+/// node.
 /// </summary>
 internal sealed class Parser(TokenReader tokens, Names names)
 {
+    // The binary operators, from the lowest precedence to the highest.
     private static readonly string[][] LoosestFirst =
         [["||"], ["&&"], ["==", "!=", "<", "<=", ">", ">=", "in"], ["+", "-"], ["*", "/", "%"]];
 
@@ -45,6 +47,8 @@ internal sealed class Parser(TokenReader tokens, Names names)
     private Term ReadUnary()
     {
         var signs = new Stack<Link>();
+
+        // A minus sign directly before a number is part of the literal.
         while (tokens.Next.Text == "!" || (tokens.Next.Text == "-" && tokens.Peek(1).Kind != TokenKind.Number))
             signs.Push(new UnaryLink(tokens.Next.At, tokens.Take().Text));
         var (first, links) = (ReadPrimary(), new List<Link>());

@@ -3,12 +3,15 @@ using System.Text;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>CEL's strings: in one or three quotes of either kind, and without escapes after an <c>r</c>.</summary>
+/// <summary>
+/// Scans and decodes the string literals of an expression. As in CEL, a string is enclosed in one or three quotes of either kind, and has
+/// no escapes if it starts with <c>r</c>.
+/// </summary>
 internal static class StringLiteral
 {
     public static bool Begins(ReadOnlySpan<char> text, int at) => text[at..] is ['"' or '\'', ..] or ['r' or 'R', '"' or '\'', ..];
 
-    /// <summary>The index after the closing quotes; -1 if there are none.</summary>
+    /// <summary>Returns the index after the closing quotes, or -1 if the string isn't closed.</summary>
     public static int End(ReadOnlySpan<char> text, int start)
     {
         var quotes = Quotes(text[start..], out var isRaw);
@@ -43,6 +46,7 @@ internal static class StringLiteral
         return text[..(text.StartsWith("'''") || text.StartsWith("\"\"\"") ? 3 : 1)];
     }
 
+    /// <summary>Decodes the escape that follows a backslash. The code is -1 if the escape is invalid.</summary>
     private static (int Code, int Length) ReadEscape(ReadOnlySpan<char> text) => text switch
     {
         ['\\' or '?' or '"' or '\'' or '`', ..] => (text[0], 1),

@@ -2,10 +2,10 @@ using Swim.Core.Workflows.Expressions.Values;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>A part of a parsed expression that has a value.</summary>
+/// <summary>A node in the syntax tree of a parsed CEL expression. Nodes are immutable, and evaluate to a <c>Value</c>.</summary>
 internal abstract record Term
 {
-    /// <summary>Only for <see cref="Evaluation.Of"/>, which counts the step.</summary>
+    /// <summary>Evaluates the node. Call it only through <see cref="Evaluation.Of"/>, which charges the budget.</summary>
     public abstract Value Evaluate(Evaluation evaluation);
 }
 
@@ -14,21 +14,25 @@ internal sealed record Literal(Value Value) : Term
     public override Value Evaluate(Evaluation evaluation) => Value;
 }
 
+/// <summary>A document variable, such as <c>$INPUT</c> or <c>$OUTPUT[task]</c>.</summary>
 internal sealed record Variable(int Slot) : Term
 {
     public override Value Evaluate(Evaluation evaluation) => evaluation.Variable(Slot);
 }
 
+/// <summary>The variable of a looping macro, such as <c>x</c> in <c>list.all(x, x &gt; 0)</c>.</summary>
 internal sealed record Local(int Slot) : Term
 {
     public override Value Evaluate(Evaluation evaluation) => evaluation.Locals[Slot];
 }
 
+/// <summary>A list literal.</summary>
 internal sealed record ListTerm(Term[] Items) : Term
 {
     public override Value Evaluate(Evaluation evaluation) => ListValue.Collect(Items.Select(evaluation.Of), evaluation.Budget);
 }
 
+/// <summary>A map literal. <c>At</c> is its index in the expression's text, for error messages.</summary>
 internal sealed record MapTerm(int At, (Term Key, Term Value)[] Entries) : Term
 {
     public override Value Evaluate(Evaluation evaluation)
@@ -46,7 +50,7 @@ internal sealed record MapTerm(int At, (Term Key, Term Value)[] Entries) : Term
     }
 }
 
-/// <summary><c>a ? b : c ? d : e</c>.</summary>
+/// <summary>A series of conditional operators, such as <c>a ? b : c ? d : e</c>.</summary>
 internal sealed record Choice((Term If, int At, Term Then)[] Branches, Term Otherwise) : Term
 {
     public override Value Evaluate(Evaluation evaluation)
@@ -61,7 +65,10 @@ internal sealed record Choice((Term If, int At, Term Then)[] Branches, Term Othe
     }
 }
 
-/// <summary>A value and what is done to it in turn: <c>a.b[0].f()</c>, <c>1 + 2 - 3</c>. Flat, so its length costs no stack.</summary>
+/// <summary>
+/// A value followed by operations that are applied in order, such as <c>a.b[0].f()</c> or <c>1 + 2 - 3</c>. The operations are a flat list,
+/// so a long chain can't overflow the stack.
+/// </summary>
 internal sealed record Chain(Term First, Link[] Links) : Term
 {
     public static Term Of(Term first, List<Link> links) => links.Count == 0 ? first : new Chain(first, [.. links]);

@@ -2,6 +2,7 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
+/// <summary>The kind of a <c>Token</c> in an expression.</summary>
 internal enum TokenKind
 {
     End,
@@ -12,7 +13,7 @@ internal enum TokenKind
     Variable,
 }
 
-/// <summary>A piece of an expression as it is written, and the index where it begins.</summary>
+/// <summary>One token of an expression, with its text as written and the index at which it starts.</summary>
 internal readonly record struct Token(TokenKind Kind, string Text, int At)
 {
     public string Shown => Kind == TokenKind.End ? "the end" : $"'{DocumentPath.Shorten(Text)}'";

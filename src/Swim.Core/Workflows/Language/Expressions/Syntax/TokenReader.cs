@@ -1,6 +1,6 @@
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
-/// <summary>A place in the tokens of an expression. Beyond the last one it stays at the end.</summary>
+/// <summary>A cursor over the tokens of an expression, for the parser. Reading past the end keeps returning the end token.</summary>
 internal sealed class TokenReader(List<Token> tokens)
 {
     private int _at;

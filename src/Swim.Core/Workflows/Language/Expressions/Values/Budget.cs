@@ -3,9 +3,9 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
-/// The steps that one evaluation has left, and the prices. Work is paid before it is done, so this bounds time and memory. Running
-/// out ends the evaluation; no operator can overlook it as it can a failure. <paramref name="mayBuild"/> is asked with the bytes
-/// of all that was built so far: a small node has less room than the steps allow.
+/// Limits the time and memory of one evaluation of an expression. Every operation charges a deterministic number of steps before it does
+/// its work. An exhausted budget throws, so unlike an <c>ErrorValue</c>, no operator can ignore it. <paramref name="mayBuild"/> is called
+/// with the estimated bytes allocated so far, because a small node may have less memory than the steps allow.
 /// </summary>
 internal sealed class Budget(Func<long, bool>? mayBuild = null)
 {
@@ -25,18 +25,22 @@ internal sealed class Budget(Func<long, bool>? mayBuild = null)
         if ((_left -= steps) < 0) throw Exhausted();
     }
 
+    /// <summary>Charges for allocating elements of a list or map.</summary>
     public void BuildElements(long count) => Build(Math.Min(count, ExpressionLimits.StepsMax) * ElementSteps);
 
+    /// <summary>Charges for allocating a string.</summary>
     public void BuildText(long characters) => Build(1 + characters / BuiltCharactersPerStep);
 
+    /// <summary>Charges for one pass over a string.</summary>
     public void ReadText(long characters) => Spend(1 + characters / ReadCharactersPerStep);
 
-    /// <summary>The worst case: the part nearly matches at every place.</summary>
+    /// <summary>Charges for the worst case of a substring search, in which the part almost matches at every position.</summary>
     public void Search(string text, string part) =>
         ReadText(Math.Max(0L, text.Length - part.Length) * (1 + part.Length / VectorCharacters));
 
     /// <summary>
-    /// Entering a list or map that stands inside <paramref name="depth"/> others. Every recursion over values passes here.
+    /// Charges for entering a list or map that is nested in <paramref name="depth"/> others, and enforces the depth limit. Every recursion
+    /// over values must call this method.
     /// </summary>
     public void Descend(int depth)
     {

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>A span of time in nanoseconds: up to 292 years either way.</summary>
+/// <summary>A duration in an expression. It is stored in nanoseconds, so its range is about 292 years in either direction.</summary>
 internal sealed class DurationValue(long nanos) : Value
 {
     public const long Millisecond = 1_000_000;
@@ -38,6 +38,7 @@ internal sealed class DurationValue(long nanos) : Value
 
     public override string ToString() => ((decimal)nanos / Second).ToString("0.#########", CultureInfo.InvariantCulture) + "s";
 
+    /// <summary>Reads one number with its unit, such as <c>1.5h</c>, and returns it in nanoseconds, or null if it is invalid.</summary>
     private static Int128? ReadPart(ref ReadOnlySpan<char> rest)
     {
         var digits = rest.IndexOfAnyExcept(Digits);

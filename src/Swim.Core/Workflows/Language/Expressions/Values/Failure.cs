@@ -3,8 +3,8 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
-/// An error as a value, since CEL overlooks some: <c>1 / 0 == 1 || true</c> is true. It is never put into a list or map. Most are
-/// never shown, so the words are made only on demand.
+/// An evaluation error, represented as a value because CEL ignores some errors: <c>1 / 0 == 1 || true</c> is true. An error is never stored
+/// in a list or map. Most errors are never displayed, so the message is built only on demand.
 /// </summary>
 internal sealed class Failure(Func<string> cause) : Value
 {
@@ -14,15 +14,15 @@ internal sealed class Failure(Func<string> cause) : Value
 
     public override Kinds Kind => Kinds.None;
 
-    /// <summary>A field, key or index is not there: the one failure that <c>default</c> replaces.</summary>
+    /// <summary>True if a field, key or index doesn't exist. This is the only error that <c>default</c> replaces.</summary>
     public bool IsMissing { get; init; }
 
     public Func<string>? Hint { get; init; }
 
-    /// <summary>Index in the text of the operation that failed first.</summary>
+    /// <summary>The index in the expression's text of the operation that failed.</summary>
     public int? At { get; set; }
 
-    /// <summary>The value itself if it has failed; else the complaint about its type.</summary>
+    /// <summary>Returns an error that says that the value has the wrong type, or the value itself if it is already an error.</summary>
     public static Failure Needs(string who, Kinds kinds, Value found) =>
         found as Failure ?? new(() => $"{who} needs {kinds.Describe()}, not {found.Describe()}");
 

@@ -1,6 +1,6 @@
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>The type of a value, or the types that a parameter takes.</summary>
+/// <summary>The type of a value in an expression, or the set of types that a parameter accepts.</summary>
 [Flags]
 internal enum Kinds
 {
@@ -21,7 +21,7 @@ internal enum Kinds
     Any = Null | Ordered | List | Map,
 }
 
-/// <summary>How types are called in messages.</summary>
+/// <summary>Provides the names of types for error messages.</summary>
 internal static class KindNames
 {
     private static readonly string[] ByBit =

@@ -2,7 +2,10 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>A list: computed, or a view of a node that fetches only the elements that are asked for.</summary>
+/// <summary>
+/// A list in an expression. It either holds computed values, or wraps a <c>DocumentNode</c> and converts only the elements that are
+/// accessed.
+/// </summary>
 internal sealed class ListValue : Value
 {
     private const int KeptMax = 8;
@@ -11,7 +14,7 @@ internal sealed class ListValue : Value
     private readonly Budget _budget;
     private Value?[]? _kept;
 
-    /// <summary>The caller has paid for the elements.</summary>
+    /// <summary>Creates a computed list. The caller must already have charged the budget for the elements.</summary>
     public ListValue(IReadOnlyList<Value> items, Budget budget) => (_computed, _budget) = (items, budget);
 
     public ListValue(DocumentNode node, Budget budget) => (Source, _budget) = (node, budget);
@@ -29,7 +32,9 @@ internal sealed class ListValue : Value
         }
     }
 
-    /// <summary>Pays for each element as it comes. The first failure among them is the result.</summary>
+    /// <summary>
+    /// Builds a list, and charges for each element as it is produced. If an element is an error, that error is returned instead.
+    /// </summary>
     public static Value Collect(IEnumerable<Value> items, Budget budget)
     {
         budget.BuildElements(2);
@@ -44,7 +49,8 @@ internal sealed class ListValue : Value
     }
 
     /// <summary>
-    /// As the indexer, but keeps the first elements, so that <c>x[0]</c> in a loop is fetched once. All might not fit into memory.
+    /// Returns an element like the indexer, but caches the first few elements, so that <c>x[0]</c> in a loop is converted only once.
+    /// Caching all elements might exhaust the memory.
     /// </summary>
     public Value Pick(int index) =>
         _computed is null && index < KeptMax ? (_kept ??= new Value?[KeptMax])[index] ??= this[index] : this[index];

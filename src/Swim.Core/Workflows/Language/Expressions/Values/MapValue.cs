@@ -3,12 +3,12 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
-/// A map: computed, or a view of a node. Its entries are in the order of their keys, because the order that they were written in is
-/// lost when a value is stored.
+/// A map in an expression. It either holds computed entries, or wraps a <c>DocumentNode</c>. The entries are sorted by key, because their
+/// original order is lost when a value is stored.
 /// </summary>
 internal sealed class MapValue : Value
 {
-    // Most maps are asked for a few fields. One that serves as a table is worth sorting.
+    // Most maps are asked for only a few fields. After this many lookups, the map is probably used as a table and is worth sorting.
     private const int ScansMax = 16;
 
     private readonly Budget _budget;
@@ -17,7 +17,7 @@ internal sealed class MapValue : Value
 
     public MapValue(DocumentNode node, Budget budget) => (Source, _budget) = (node, budget);
 
-    /// <summary>The caller has sorted the entries and paid for them.</summary>
+    /// <summary>Creates a computed map. The caller must already have sorted the entries and charged the budget for them.</summary>
     public MapValue((Value Key, Value Value)[] entries, Budget budget) => (_entries, _budget) = (entries, budget);
 
     public override Kinds Kind => Kinds.Map;
@@ -26,7 +26,7 @@ internal sealed class MapValue : Value
 
     public (Value Key, Value Value)[] Entries => _entries ??= ReadEntries();
 
-    /// <summary>Sorts the entries in place; fails if a key stands twice.</summary>
+    /// <summary>Sorts the entries in place, and creates a map. Returns an error if a key occurs twice.</summary>
     public static Value Create((Value Key, Value Value)[] entries, Budget budget)
     {
         Sort(entries, budget);
@@ -39,7 +39,7 @@ internal sealed class MapValue : Value
 
     public static Failure Twice(Value key) => new(() => $"The key '{DocumentPath.Shorten(ScalarText.Of(key))}' stands twice in a map");
 
-    /// <summary>Null if the key is not there.</summary>
+    /// <summary>Returns the value for a key, or null if the map doesn't contain it.</summary>
     public Value? Find(Value key)
     {
         if (_entries is null && _scans++ < ScansMax) return key is TextValue name ? Scan(name.Text) : null;
@@ -65,12 +65,12 @@ internal sealed class MapValue : Value
 
     private Value? Scan(string name)
     {
-        // All versions must charge the same, although a large node has an index.
+        // This charges for a linear search even though a large node has an index, because all versions must charge the same.
         _budget.ReadText(Source!.Members.Count * (2L + name.Length / 8));
         return Source.Find(name) is { } found ? Of(found, _budget) : null;
     }
 
-    // The price must not depend on the order of the members, so it is paid in advance and not by the comparison.
+    // The cost must not depend on the members' order, so the sort is charged in advance instead of for each comparison.
     private (Value, Value)[] ReadEntries()
     {
         var members = Source!.Members;

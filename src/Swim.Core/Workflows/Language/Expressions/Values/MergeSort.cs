@@ -1,7 +1,8 @@
 namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
-/// A stable sort. Comparisons cost steps, so their number must not change with the runtime, as that of its own sort may.
+/// A stable merge sort for the expression evaluator. Each comparison is charged to the budget, so the number of comparisons must be the
+/// same on every node. With the built-in sort, it could change with the version of .NET.
 /// </summary>
 internal static class MergeSort
 {

@@ -4,14 +4,15 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
-/// Turns a value into a node. A part that is shared is paid for each time it occurs, as it will be written each time. With
-/// <paramref name="forText"/> the price includes that of making JSON text of it.
+/// Converts the result of an expression to a <c>DocumentNode</c>, and charges the budget for its size. A value that occurs several times is
+/// charged each time, because it will be serialized each time. If <paramref name="forText"/> is true, the charge includes the cost of
+/// converting the result to JSON text.
 /// </summary>
 internal sealed class NodeWriter(Budget budget, bool forText = false)
 {
     private const int TextSteps = 8;
 
-    /// <summary>Why <see cref="Write"/> gave null.</summary>
+    /// <summary>The reason why <see cref="Write"/> returned null.</summary>
     public Failure? Failure { get; private set; }
 
     public DocumentNode? Write(Value value, int depth = 0)
@@ -66,6 +67,7 @@ internal sealed class NodeWriter(Budget budget, bool forText = false)
         return DocumentNode.Map(members, 0, 0);
     }
 
+    /// <summary>Charges for an existing tree, which is reused without being copied, and returns it.</summary>
     private DocumentNode Measure(DocumentNode node, int depth)
     {
         budget.BuildText(node.Written.Length);

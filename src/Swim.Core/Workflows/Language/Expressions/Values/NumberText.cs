@@ -4,13 +4,14 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>Numbers from and to the text of JSON.</summary>
+/// <summary>Converts between the text of JSON numbers and the int and double values of expressions.</summary>
 internal static class NumberText
 {
     private const int ExactSteps = 40;
 
     /// <summary>
-    /// The value decides the type, not the spelling: <c>3.0</c> is stored as <c>3</c>, and must mean the same before and after.
+    /// Converts a JSON number to an int if its value is an integer that fits, and otherwise to a double. The spelling must not matter,
+    /// because <c>3.0</c> is stored as <c>3</c>, and must behave the same before and after it is stored.
     /// </summary>
     public static Value Read(DocumentNode node, Budget budget)
     {
@@ -27,11 +28,11 @@ internal static class NumberText
     public static bool TryReadInt(string text, out long whole) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out whole);
 
-    /// <summary>The price of reading a number with all its digits.</summary>
+    /// <summary>Charges for parsing a number with full precision, which is quadratic in its length.</summary>
     public static void PayForExact(string written, Budget budget) =>
         budget.Spend(TryReadInt(written, out _) ? 1 : ExactSteps + (long)written.Length * written.Length / 32);
 
-    /// <summary>The fewest digits that give the same double again.</summary>
+    /// <summary>Formats a double with the fewest digits that round-trip.</summary>
     public static string Of(double real)
     {
         var text = real == 0 ? "0" : real.ToString("R", CultureInfo.InvariantCulture);

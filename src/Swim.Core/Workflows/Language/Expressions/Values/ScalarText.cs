@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>The text of a value that is neither list nor map. A number that was read keeps its digits.</summary>
+/// <summary>
+/// Converts an expression value that is neither a list nor a map to a string. A number that came from JSON keeps all its digits.
+/// </summary>
 internal static class ScalarText
 {
     private const int PlainDoubleSteps = 12;
@@ -16,7 +18,7 @@ internal static class ScalarText
         return Of(value);
     }
 
-    /// <summary>Free of charge, for messages.</summary>
+    /// <summary>Converts a value without charging a budget, for error messages.</summary>
     public static string Of(Value value) => value switch
     {
         TextValue text => text.Text,

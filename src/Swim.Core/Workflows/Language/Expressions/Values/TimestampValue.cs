@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>An instant of the years 1 to 9999, in nanoseconds since the year 1 began in UTC. Its text is that of RFC 3339.</summary>
+/// <summary>
+/// A timestamp in an expression, between the years 1 and 9999. It is stored as nanoseconds since the start of the year 1 in UTC, and is
+/// parsed and formatted as RFC 3339.
+/// </summary>
 internal sealed class TimestampValue(Int128 nanos) : Value
 {
     private const long Day = 24 * DurationValue.Hour;
@@ -30,7 +33,10 @@ internal sealed class TimestampValue(Int128 nanos) : Value
     public static Value Parse(string text) =>
         Read(text) is { } nanos ? Checked(nanos) : Failure.IsNot(text, "a timestamp like '2030-01-31T12:00:00Z'");
 
-    /// <summary>Nanoseconds east of UTC of <c>+02:00</c>, <c>-02:00</c> or <c>02:00</c>; null for other text.</summary>
+    /// <summary>
+    /// Parses an offset such as <c>+02:00</c>, <c>-02:00</c> or <c>02:00</c>, and returns it in nanoseconds east of UTC. Returns null for
+    /// any other text.
+    /// </summary>
     public static long? ReadOffset(ReadOnlySpan<char> text) =>
         ReadTime(text is ['+' or '-', ..] ? text[1..] : text, "HH:mm") * (text is ['-', ..] ? -1 : 1);
 

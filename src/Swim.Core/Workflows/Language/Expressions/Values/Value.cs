@@ -2,12 +2,12 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>What a part of an expression gives. Values are compared by <see cref="ValueOrder"/>.</summary>
+/// <summary>The base type of the run-time values in a CEL expression. <see cref="ValueOrder"/> compares them.</summary>
 internal abstract class Value
 {
     public abstract Kinds Kind { get; }
 
-    /// <summary>The node that it was read from; null if it was computed.</summary>
+    /// <summary>The document node that the value was read from, or null if the value was computed.</summary>
     public DocumentNode? Source { get; init; }
 
     public static implicit operator Value(bool value) => value ? BoolValue.True : BoolValue.False;
@@ -22,7 +22,7 @@ internal abstract class Value
 
     public string Describe() => Kind.Describe();
 
-    /// <summary>Wraps a node without looking at what it contains.</summary>
+    /// <summary>Wraps a document node. The contents of a list or map are converted only when they are accessed.</summary>
     public static Value Of(DocumentNode node, Budget budget) => node.Kind switch
     {
         DocumentKind.Boolean => new BoolValue(node.IsTrue) { Source = node },
@@ -51,7 +51,7 @@ internal sealed class BoolValue(bool isTrue) : Value
 
 internal abstract class NumberValue : Value
 {
-    /// <summary>The nearest double.</summary>
+    /// <summary>The value as the nearest double.</summary>
     public abstract double Real { get; }
 }
 
@@ -63,6 +63,7 @@ internal sealed class IntValue(long whole) : NumberValue
 
     public override double Real => whole;
 
+    /// <summary>Returns an int, or an error if the number doesn't fit in 64 bits.</summary>
     public static Value Checked(Int128 whole) =>
         whole >= long.MinValue && whole <= long.MaxValue ? new IntValue((long)whole) : new Failure("The number is too large for an int");
 }

@@ -2,17 +2,22 @@ using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Expressions.Values;
 
-/// <summary>Equality and order of values. Ints and doubles compare by their exact values.</summary>
+/// <summary>
+/// Defines equality and ordering for the values in expressions, and charges the budget for comparisons. Ints and doubles are compared by
+/// their exact values.
+/// </summary>
 internal static class ValueOrder
 {
-    /// <summary>True when <c>&lt;</c> is defined between the two.</summary>
+    /// <summary>Returns true if the operator <c>&lt;</c> is defined for the two values.</summary>
     public static bool CanOrder(Value left, Value right) => left.Is(Kinds.Ordered) && Rank(left) == Rank(right);
 
     public static bool IsNaN(Value value) => value is DoubleValue { Real: double.NaN };
 
     public static bool AreEqual(Value left, Value right, Budget budget) => Compare(left, right, budget) == 0;
 
-    /// <summary>Orders values of all types, by type first. NaN is less than any number and equal to nothing.</summary>
+    /// <summary>
+    /// Compares values of any types, first by type and then by value. NaN is less than every number, and isn't equal to itself.
+    /// </summary>
     public static int Compare(Value left, Value right, Budget budget, int depth = 0)
     {
         budget.ReadText(left is TextValue one && right is TextValue other ? Math.Min(one.Text.Length, other.Text.Length) / 4 : 0);
@@ -34,7 +39,7 @@ internal static class ValueOrder
 
     private static int Rank(Value value) => (int)(value is NumberValue ? Kinds.Int : value.Kind);
 
-    // Beyond 2^53 several ints round to the same double.
+    // Beyond 2^53, several ints round to the same double, so values that look equal are compared again as integers.
     private static int CompareMixed(long whole, double real) =>
         whole == real ? ((Int128)whole).CompareTo((Int128)real) : ((double)whole).CompareTo(real);
 
