@@ -1,9 +1,11 @@
 namespace Swim.Core.Primitives;
 
-/// <summary>Lists whose values ascend, each once: what a sorted set is, without a node for each value.</summary>
+/// <summary>
+/// Extension methods that use a sorted list without duplicates as a set. Unlike a <c>SortedSet</c>, a list needs no object for each value.
+/// </summary>
 internal static class Ascending
 {
-    /// <summary>Brings the values into ascending order and drops those that are there twice. Costs one pass where they ascend already.</summary>
+    /// <summary>Sorts the values, and removes duplicates. It takes only one pass if they are already sorted and distinct.</summary>
     public static void SortOnce<T>(this List<T> values) where T : IComparable<T>
     {
         if (Ascends(values)) return;
@@ -17,7 +19,7 @@ internal static class Ascending
         values.RemoveRange(kept, values.Count - kept);
     }
 
-    /// <summary>True where values that ascend have that one; by halving.</summary>
+    /// <summary>Returns true if a sorted list contains the value, using a binary search.</summary>
     public static bool HasAscending(this IReadOnlyList<int> values, int wanted)
     {
         for (var (low, high) = (0, values.Count); low < high;)

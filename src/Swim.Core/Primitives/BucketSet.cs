@@ -2,27 +2,29 @@ using System.Numerics;
 
 namespace Swim.Core.Primitives;
 
-/// <summary>A set of buckets as a map of bits, 512 bytes long whatever it holds. Not for sharing between loops.</summary>
+/// <summary>
+/// A set of bucket numbers, stored as a bitmap that always takes 512 bytes. It can't hold the system bucket, and isn't thread-safe.
+/// </summary>
 public sealed class BucketSet
 {
-    /// <summary>The length of its bytes.</summary>
+    /// <summary>The size of the bitmap in bytes.</summary>
     public const int Size = Buckets.Count / 8;
 
     private readonly byte[] _bits = new byte[Size];
 
-    /// <summary>How many buckets it holds.</summary>
+    /// <summary>The number of buckets in the set.</summary>
     public int Count => _bits.Sum(static bits => BitOperations.PopCount(bits));
 
-    /// <summary>True when it holds none.</summary>
+    /// <summary>True if the set contains no bucket.</summary>
     public bool IsEmpty => _bits.AsSpan().IndexOfAnyExcept((byte)0) < 0;
 
-    /// <summary>One bit a bucket, the lowest bucket in the lowest bit of the first byte.</summary>
+    /// <summary>The bitmap. The lowest bucket is in the lowest bit of the first byte.</summary>
     public ReadOnlySpan<byte> Bytes => _bits;
 
-    /// <summary>Its buckets, ascending.</summary>
+    /// <summary>The buckets in the set, in ascending order.</summary>
     public IEnumerable<int> Members => Enumerable.Range(0, Buckets.Count).Where(Contains);
 
-    /// <summary>Every bucket.</summary>
+    /// <summary>Creates a set that contains every bucket.</summary>
     public static BucketSet All()
     {
         var set = new BucketSet();
@@ -30,7 +32,7 @@ public sealed class BucketSet
         return set;
     }
 
-    /// <summary>An independent copy.</summary>
+    /// <summary>Returns an independent copy.</summary>
     public BucketSet Clone()
     {
         var copy = new BucketSet();
@@ -38,22 +40,22 @@ public sealed class BucketSet
         return copy;
     }
 
-    /// <summary>The set with those bytes; false unless they are <see cref="Size"/>.</summary>
+    /// <summary>Creates a set from a bitmap. Returns false unless the bitmap has exactly <see cref="Size"/> bytes.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out BucketSet set)
     {
         set = new BucketSet();
         return bytes.Length == Size && bytes.TryCopyTo(set._bits);
     }
 
-    /// <summary>True when it holds the bucket.</summary>
+    /// <summary>Returns true if the set contains the bucket.</summary>
     public bool Contains(int bucket) => (_bits[bucket >> 3] & (1 << (bucket & 7))) != 0;
 
-    /// <summary>True when a bucket is in both.</summary>
+    /// <summary>Returns true if any bucket is in both sets.</summary>
     public bool Overlaps(BucketSet other) => Enumerable.Range(0, Size).Any(at => (_bits[at] & other._bits[at]) != 0);
 
-    /// <summary>Takes the bucket in.</summary>
+    /// <summary>Adds a bucket.</summary>
     public void Add(int bucket) => _bits[bucket >> 3] |= (byte)(1 << (bucket & 7));
 
-    /// <summary>Leaves the bucket out.</summary>
+    /// <summary>Removes a bucket.</summary>
     public void Remove(int bucket) => _bits[bucket >> 3] &= (byte)~(1 << (bucket & 7));
 }

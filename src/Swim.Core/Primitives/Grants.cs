@@ -1,52 +1,57 @@
 namespace Swim.Core.Primitives;
 
-/// <summary>What a user may ask of the API. Each role has those before it.</summary>
+/// <summary>Specifies which API methods a caller may use. Each role includes the permissions of the roles before it.</summary>
 public enum Role
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>The caller may use no methods.</summary>
     None,
 
-    /// <summary>Look at workflows and at the cluster.</summary>
+    /// <summary>The caller may view workflows and the cluster.</summary>
     Read,
 
-    /// <summary>Start and steer workflows.</summary>
+    /// <summary>The caller may also start and control workflows.</summary>
     Submit,
 
-    /// <summary>Take nodes out.</summary>
+    /// <summary>The caller may also take nodes out of the cluster.</summary>
     Operate,
 
-    /// <summary>Change keys and revoke tokens; use every tool and serve every pool.</summary>
+    /// <summary>The caller may also change keys, revoke tokens, use every tool and serve every pool.</summary>
     Admin,
 }
 
-/// <summary>What a token allows: <c>[ROLE[@NAMESPACE,...]] [TOOL...] [serve=POOL...]</c>.</summary>
+/// <summary>
+/// The permissions of an access token: a role, the namespaces in which it applies, the tools that it may use, and the worker pools that it
+/// may serve. The text form is <c>[ROLE[@NAMESPACE,...]] [TOOL...] [serve=POOL...]</c>.
+/// </summary>
 public sealed class Grants
 {
-    /// <summary>The grant for HTTP requests to the inner addresses that a node allows.</summary>
+    /// <summary>The grant for HTTP requests to the private addresses that a node allows.</summary>
     public const string PrivateHttp = "http:private";
 
     private const string Serve = "serve=";
     private static readonly string[] Roles = ["none", "read", "submit", "operate", "admin"];
+
+    // The words after the role, each of which is a tool or `serve=POOL`.
     private readonly string[] _names;
 
     private Grants(Role role, string[] namespaces, string[] names) => (Role, Namespaces, _names) = (role, namespaces, names);
 
-    /// <summary>Everything.</summary>
+    /// <summary>The grants that allow everything.</summary>
     public static Grants All { get; } = new(Role.Admin, [], []);
 
-    /// <summary>Nothing.</summary>
+    /// <summary>The grants that allow nothing.</summary>
     public static Grants None { get; } = new(Role.None, [], []);
 
-    /// <summary>Which methods.</summary>
+    /// <summary>The role, which determines the allowed API methods.</summary>
     public Role Role { get; }
 
-    /// <summary>Where; empty for everywhere.</summary>
+    /// <summary>The namespaces in which the role applies. An empty list means all namespaces.</summary>
     public IReadOnlyList<string> Namespaces { get; }
 
-    /// <summary>What a signed or stored text allows: nothing, if this version cannot read it.</summary>
+    /// <summary>Parses signed or stored grants. If this version can't parse them, they allow nothing.</summary>
     public static Grants Of(string text) => Read(text, out _) ?? None;
 
-    /// <summary>Null if the text is wrong; <paramref name="fault"/> then says why.</summary>
+    /// <summary>Parses grants. If the text is invalid, returns null and sets <paramref name="fault"/> to the reason.</summary>
     public static Grants? Read(string text, out string fault)
     {
         var words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
@@ -58,23 +63,23 @@ public sealed class Grants
         return fault.Length == 0 ? grants : null;
     }
 
-    /// <summary>A role as it is written.</summary>
+    /// <summary>Returns a role's name in the text form.</summary>
     public static string NameOf(Role role) => Roles[(int)role];
 
-    /// <summary>True if the role holds in that namespace.</summary>
+    /// <summary>Returns true if the role applies in the namespace.</summary>
     public bool Covers(string @namespace) => Namespaces.Count == 0 || Namespaces.Contains(@namespace);
 
-    /// <summary>True if the tool is granted by its name, or as <c>POOL:*</c>.</summary>
+    /// <summary>Returns true if the tool is granted by its name, or as <c>POOL:*</c>.</summary>
     public bool MayUse(string tool) => Role == Role.Admin || _names.Any(name =>
         name == tool || (name.EndsWith(":*", StringComparison.Ordinal) && tool.StartsWith(name[..^1], StringComparison.Ordinal)));
 
-    /// <summary>True if a worker may run the tasks of that pool.</summary>
+    /// <summary>Returns true if a worker may run the tasks of the pool.</summary>
     public bool MayServe(string pool) => Role == Role.Admin || _names.Contains(Serve + pool) || _names.Contains(Serve + "*");
 
-    /// <summary>True if a worker may run the tasks of some pool.</summary>
+    /// <summary>True if a worker may run the tasks of at least one pool.</summary>
     public bool MayServeAny => Role == Role.Admin || _names.Any(IsPool);
 
-    /// <summary>The text that <see cref="Read"/> takes.</summary>
+    /// <summary>Returns the text form, which <see cref="Read"/> accepts.</summary>
     public override string ToString() =>
         string.Join(' ', _names.Prepend(Namespaces.Count == 0 ? NameOf(Role) : $"{NameOf(Role)}@{string.Join(',', Namespaces)}"));
 

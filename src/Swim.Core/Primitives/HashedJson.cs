@@ -4,15 +4,19 @@ using System.Text;
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// What of a canonical JSON text is hashed: the text itself, with the numbers that programs are given without an exponent in the form of
-/// <see cref="JsonNumber.ToString"/>. So equal values hash equal, and a document has the same id on every release.
+/// Normalizes canonical JSON before it is hashed into a workflow ID. Canonical JSON keeps very small and very long numbers without an
+/// exponent if they were written that way, and this class rewrites them in the form of <see cref="JsonNumber.ToString"/>. Equal values
+/// therefore have equal hashes, and a document has the same ID in every release.
 /// </summary>
 internal static class HashedJson
 {
     private static readonly SearchValues<byte> Beginnings = SearchValues.Create("\"-0123456789"u8);
     private static readonly SearchValues<byte> NumberUnits = SearchValues.Create("+-.0123456789Ee"u8);
 
-    /// <summary>The bytes to hash; <paramref name="canonical"/> itself where no number changes. Bytes that are no JSON do not matter.</summary>
+    /// <summary>
+    /// Returns the bytes to hash, which are <paramref name="canonical"/> itself if no number changes. Input that isn't valid JSON is
+    /// tolerated.
+    /// </summary>
     public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> canonical)
     {
         ArrayBufferWriter<byte>? changed = null;
@@ -44,7 +48,7 @@ internal static class HashedJson
         return JsonNumber.TryParse(text, out var value) && value.ToString() is var hashed && hashed != text ? hashed : null;
     }
 
-    // Told without arithmetic, since next to none does.
+    // A quick test without arithmetic, because almost no number changes.
     private static bool MayChange(ReadOnlySpan<byte> digits) =>
         digits.StartsWith("0.000000"u8) || (digits.Length > JsonNumber.CanonicalDigitsMax && digits.IndexOfAny((byte)'.', (byte)'e') is < 0 or > JsonNumber.CanonicalDigitsMax);
 

@@ -4,37 +4,41 @@ using System.Numerics;
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// A JSON number as its exact decimal value, <c>Coefficient × 10^Exponent</c>, never rounded through a binary float.
-/// Normal form: the coefficient does not end in 0, and zero (also -0) has exponent 0; so equal values are equal structs.
-/// The text form is the layout of ECMAScript's Number::toString (ECMA-262 section 6.1.6.1.20) applied to the exact digits:
-/// plain up to 21 digits before the point and 6 zeros after it, else with an exponent.
+/// A JSON number as its exact decimal value, <c>Coefficient × 10^Exponent</c>, which is never rounded through a binary floating-point type.
+/// The value is normalized, so equal numbers are equal structs: the coefficient doesn't end in 0, and zero (including -0) has exponent 0.
 /// </summary>
+/// <remarks>
+/// The canonical text applies the layout of ECMAScript's Number::toString (ECMA-262, section 6.1.6.1.20) to the exact digits. It has no
+/// exponent for up to 21 digits before the decimal point, or up to 6 decimal places to the first nonzero digit.
+/// </remarks>
 public readonly record struct JsonNumber
 {
-    /// <summary>Longest text that is read, and most digits a value may have.</summary>
+    /// <summary>The maximum length of the text that is parsed, and the maximum number of digits in a value.</summary>
     public const int DigitsMax = 400;
 
-    /// <summary>A value must be smaller than 10 to the power of this, and not finer than its negative.</summary>
+    /// <summary>
+    /// A value's magnitude must be less than 10 to this power, and its last digit must not be finer than 10 to the negative of this power.
+    /// </summary>
     public const int MagnitudeMax = 308;
 
-    // Before the point; canonical text with more has an exponent.
+    // The most digits before the decimal point that canonical text has without an exponent.
     internal const int CanonicalDigitsMax = 21;
 
     private JsonNumber(BigInteger coefficient, int exponent) => (Coefficient, Exponent) = (coefficient, exponent);
 
-    /// <summary>The digits with their sign.</summary>
+    /// <summary>The significant digits, with their sign.</summary>
     public BigInteger Coefficient { get; }
 
-    /// <summary>Power of ten.</summary>
+    /// <summary>The power of ten by which the coefficient is multiplied.</summary>
     public int Exponent { get; }
 
-    /// <summary>Zero.</summary>
+    /// <summary>The number 0.</summary>
     public static JsonNumber Zero => default;
 
-    /// <summary>True when there is no fraction.</summary>
+    /// <summary>True if the number has no fractional part.</summary>
     public bool IsInteger => Exponent >= 0;
 
-    /// <summary>Reads JSON's number syntax; false when <paramref name="text"/> is something else, too long, or out of range.</summary>
+    /// <summary>Parses a number in JSON syntax. Returns false if <paramref name="text"/> is invalid, too long or out of range.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out JsonNumber number)
     {
         number = default;
@@ -54,14 +58,14 @@ public readonly record struct JsonNumber
         return TryCreate(BigInteger.Parse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture), exponent - fraction, out number);
     }
 
-    /// <summary>The exact sum; false when it leaves the range of <see cref="MagnitudeMax"/> or has too many digits.</summary>
+    /// <summary>Computes the exact sum. Returns false if it exceeds <see cref="MagnitudeMax"/> or has too many digits.</summary>
     public static bool TryAdd(JsonNumber left, JsonNumber right, out JsonNumber sum)
     {
         var exponent = Math.Min(left.Exponent, right.Exponent);
         return TryCreate(left.Scale(exponent) + right.Scale(exponent), exponent, out sum);
     }
 
-    /// <summary>The value if it is an integer that fits.</summary>
+    /// <summary>Gets the value if it is an integer that fits in 64 bits.</summary>
     public bool TryGetInt64(out long value)
     {
         value = 0;
@@ -72,13 +76,17 @@ public readonly record struct JsonNumber
         return true;
     }
 
-    /// <summary>True for a number in JSON's syntax that <see cref="TryParse"/> reads, mostly without its arithmetic.</summary>
+    /// <summary>
+    /// Returns true if <see cref="TryParse"/> would accept the number, which must already have valid JSON syntax. Most numbers are checked
+    /// without being parsed.
+    /// </summary>
     public static bool Holds(string number) =>
         number.Length is > 0 and < MagnitudeMax && !number.AsSpan().ContainsAny('e', 'E') || TryParse(number, out _);
 
     /// <summary>
-    /// The text of a number as programs are given it: as canonical text, but never with an exponent that <paramref name="written"/> does not have.
-    /// <c>1.50</c> is <c>1.5</c>, and all digits of <c>12345678901234567890123</c> stay. What is no number stays as it is.
+    /// Returns a number in the form in which it is passed to programs. That is its canonical text, except that no exponent is introduced if
+    /// <paramref name="written"/> has none. For example, <c>1.50</c> becomes <c>1.5</c>, and <c>12345678901234567890123</c> keeps all of
+    /// its digits. Text that isn't a number is returned unchanged.
     /// </summary>
     public static string TextOf(string written)
     {
@@ -86,7 +94,7 @@ public readonly record struct JsonNumber
         return written.AsSpan().ContainsAny('e', 'E') ? number.ToString() : number.ToPlainText();
     }
 
-    /// <summary>The value without an exponent, unless that has more than <see cref="DigitsMax"/> characters.</summary>
+    /// <summary>Returns the value without an exponent, unless that takes more than <see cref="DigitsMax"/> characters.</summary>
     public string ToPlainText()
     {
         var digits = BigInteger.Abs(Coefficient).ToString(CultureInfo.InvariantCulture);
@@ -95,7 +103,7 @@ public readonly record struct JsonNumber
         return text.Length <= DigitsMax ? text : ToString();
     }
 
-    /// <summary>The canonical text: the same for every way to write the value.</summary>
+    /// <summary>Returns the canonical text, which is the same however the value was written.</summary>
     public override string ToString()
     {
         var digits = BigInteger.Abs(Coefficient).ToString(CultureInfo.InvariantCulture);
@@ -112,7 +120,7 @@ public readonly record struct JsonNumber
     private static string LayoutPlain(string digits, int point) =>
         point >= digits.Length ? digits.PadRight(point, '0') : string.Concat(digits.AsSpan(0, point), ".", digits.AsSpan(point));
 
-    // Nearly all numbers: told without arithmetic.
+    // A fast path without arithmetic, which covers nearly all numbers.
     private static bool IsCanonicalInteger(ReadOnlySpan<char> text)
     {
         if (text.StartsWith('-')) text = text[1..];
@@ -149,7 +157,7 @@ public readonly record struct JsonNumber
         if (text[0] is not ('e' or 'E')) return false;
         text = text[1..];
         var sign = !text.IsEmpty && text[0] is '+' or '-' ? 1 : 0;
-        // Nine digits cannot overflow an int together with the length of the text; anything longer is out of range anyway.
+        // Nine digits can't overflow an int, even after the length of the text is added. Any longer exponent is out of range anyway.
         if (text.Length - sign is 0 or > 9 || CountDigits(text[sign..]) != text.Length - sign) return false;
         exponent = int.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
         return true;
@@ -161,5 +169,6 @@ public readonly record struct JsonNumber
         return end < 0 ? text.Length : end;
     }
 
+    // Returns the coefficient that this value has at a lower or equal exponent.
     private BigInteger Scale(int exponent) => Coefficient * BigInteger.Pow(10, Exponent - exponent);
 }

@@ -3,20 +3,27 @@ using MessagePack;
 
 namespace Swim.Core.Primitives;
 
-/// <summary>The one place that knows what reading hostile bytes may throw. Whoever reads catches it at the edge and counts a reject.</summary>
+/// <summary>
+/// Helps to parse untrusted MessagePack safely. It is the only place that lists the exceptions that malformed input can cause. Readers
+/// catch those exceptions where the input enters the core, and count a rejection.
+/// </summary>
 internal static class Malformed
 {
-    /// <summary>True for what the MessagePack reader throws on bytes that are not what was expected: wrong type, too short, out of range, a length of 2 GiB or more.</summary>
+    /// <summary>
+    /// Returns true for the exceptions that the MessagePack reader throws for unexpected bytes: a wrong type, a truncated input, a value
+    /// out of range, or a length of 2 GiB or more.
+    /// </summary>
     public static bool Covers(Exception thrown) => thrown is MessagePackSerializationException or EndOfStreamException or OverflowException or ArgumentOutOfRangeException;
 
-    /// <summary>Ends the reading unless <paramref name="condition"/> holds.</summary>
+    /// <summary>Throws a parse error unless <paramref name="condition"/> is true.</summary>
     public static void Unless([DoesNotReturnIf(false)] bool condition, string expectation)
     {
         if (!condition) throw new MessagePackSerializationException($"Expected that {expectation}.");
     }
 
     /// <summary>
-    /// Passes over one value, whatever is in it. The reader's own way takes a list of 2 GiB elements or more for an empty one, and nests as deep as the sender likes.
+    /// Skips one value of any type, without recursion. The library's own method would treat an array of 2^31 or more elements as empty, and
+    /// would nest as deeply as the sender chooses.
     /// </summary>
     public static void Skip(ref MessagePackReader reader)
     {

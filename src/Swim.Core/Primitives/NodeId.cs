@@ -3,12 +3,12 @@ using System.Globalization;
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// The stable identity of a node: 64 random bits kept in its data directory. Names and addresses may change, this does not.
-/// Written as 16 hexadecimal digits. Zero means "none".
+/// The permanent identity of a node, which is 64 random bits that are stored in its data directory. It stays the same if the node's name or
+/// address changes. It is written as 16 hexadecimal digits, and zero means no node.
 /// </summary>
 public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
 {
-    /// <summary>No node.</summary>
+    /// <summary>The value that stands for no node.</summary>
     public static readonly NodeId None;
 
     /// <inheritdoc/>
@@ -26,7 +26,7 @@ public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
     /// <summary>Orders by value.</summary>
     public static bool operator >=(NodeId left, NodeId right) => left.Value >= right.Value;
 
-    /// <summary>Reads the form that <see cref="ToString"/> writes.</summary>
+    /// <summary>Parses the form that <see cref="ToString"/> returns.</summary>
     public static bool TryParse(string? text, out NodeId id)
     {
         var read = ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value);

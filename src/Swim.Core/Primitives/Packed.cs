@@ -5,10 +5,13 @@ using MessagePack;
 
 namespace Swim.Core.Primitives;
 
-/// <summary>Lists, texts and bytes in MessagePack, read within limits. Reading throws what <see cref="Malformed.Covers"/> names.</summary>
+/// <summary>
+/// Extension methods that read and write common MessagePack structures, such as lists, strings and IDs. The read methods enforce limits,
+/// because their input is untrusted. For malformed input, they throw the exceptions that <see cref="Malformed.Covers"/> recognizes.
+/// </summary>
 internal static class Packed
 {
-    /// <summary>The greatest count that is read: far beyond any true one, and small enough for sums.</summary>
+    /// <summary>The default limit of a count. It is far higher than any real count, and low enough that sums don't overflow.</summary>
     public const long CountMax = 1L << 50;
 
     public delegate void Writing<in T>(ref MessagePackWriter writer, T item);
@@ -30,7 +33,7 @@ internal static class Packed
         return items;
     }
 
-    /// <summary>Writes items of two fields each as one flat list.</summary>
+    /// <summary>Writes items that have two fields each as one flat array.</summary>
     public static void WritePairs<T>(this ref MessagePackWriter writer, IReadOnlyList<T> items, Writing<T> write)
     {
         writer.WriteArrayHeader(2 * items.Count);
@@ -46,7 +49,7 @@ internal static class Packed
         return items;
     }
 
-    /// <summary>Reads a structure of so many fields, and passes over those that a later version has added.</summary>
+    /// <summary>Reads a structure with the given number of fields, and skips any fields that a later version has added.</summary>
     public static T ReadFields<T>(this ref MessagePackReader reader, int fields, Reading<T> read)
     {
         var later = reader.ReadArrayHeader() - fields;
@@ -76,7 +79,7 @@ internal static class Packed
         return bytes.Value.ToArray();
     }
 
-    /// <summary>A number from 0 to <paramref name="most"/>. Sums of a few such do not overflow.</summary>
+    /// <summary>Reads a number from 0 to <paramref name="most"/>. Adding a few such numbers can't overflow.</summary>
     public static long ReadCount(this ref MessagePackReader reader, long most = CountMax)
     {
         var count = reader.ReadInt64();
@@ -103,7 +106,7 @@ internal static class Packed
         writer.WriteIdFields(id);
     }
 
-    /// <summary>An ID as two fields of the list around it.</summary>
+    /// <summary>Writes a workflow ID as two fields of the enclosing array.</summary>
     public static void WriteIdFields(this ref MessagePackWriter writer, WorkflowId id)
     {
         writer.Write(id.Place);
@@ -118,12 +121,14 @@ internal static class Packed
 
     public static WorkflowId ReadIdFields(this ref MessagePackReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
 
-    /// <summary>For a field in which a zero ID stands for none.</summary>
+    /// <summary>Converts a zero ID to null, for a field in which zero means none.</summary>
     public static WorkflowId? OrNull(this WorkflowId id) => id == default ? null : id;
 
     public static NodeId ReadNode(this ref MessagePackReader reader) => new(reader.ReadUInt64());
 
-    /// <summary>One of the values of an enumeration of bytes that this version knows.</summary>
+    /// <summary>
+    /// Reads a value of an enum that is backed by a byte, and rejects it unless it is in the range that this version knows.
+    /// </summary>
     public static T ReadOneOf<T>(this ref MessagePackReader reader, T least, T most)
         where T : struct, Enum
     {
@@ -139,6 +144,7 @@ internal static class Packed
         return set;
     }
 
+    /// <summary>Reads a nonnegative 32-bit integer.</summary>
     public static int ReadIndex(this ref MessagePackReader reader) => (int)reader.ReadCount(int.MaxValue);
 
     public static void WriteOptional<T>(this ref MessagePackWriter writer, T? item, Writing<T> write)
@@ -151,7 +157,7 @@ internal static class Packed
     public static T? ReadOptional<T>(this ref MessagePackReader reader, Reading<T> read)
         where T : class => reader.TryReadNil() ? null : read(ref reader);
 
-    /// <summary>For a list that can never grow.</summary>
+    /// <summary>Reads an array header that must have exactly this length. Use it only for a structure that can never gain fields.</summary>
     public static void ExpectFields(this ref MessagePackReader reader, int count) =>
         Malformed.Unless(reader.ReadArrayHeader() == count, "a list has its number of fields");
 }

@@ -4,8 +4,9 @@ using System.Runtime.InteropServices;
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// A sorted set that keeps its values in small arrays. A <see cref="SortedSet{T}"/> has an object of at least 48 bytes for each value,
-/// which the garbage collector must copy, and a dictionary stops its thread whenever it doubles.
+/// A sorted set that stores its values in small arrays (pages), for large collections on the state thread. A <see cref="SortedSet{T}"/> has
+/// an object of at least 48 bytes for each value, which the garbage collector must copy, and a dictionary blocks its thread whenever it
+/// doubles.
 /// </summary>
 internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     where T : struct, IComparable<T>
@@ -25,7 +26,7 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     /// <summary>Returns the value that compares as equal to this one, or null.</summary>
     public T? Find(T value) => Locate(value) is (var page, >= 0 and var at) ? _pages[page][at] : null;
 
-    /// <summary>Adds the value, or puts it in the place of one that compares as equal.</summary>
+    /// <summary>Adds the value, or replaces a value that compares as equal.</summary>
     public void Put(T value)
     {
         var (page, at) = Locate(value);
@@ -55,7 +56,7 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
         return removed;
     }
 
-    /// <summary>The values from this one on, in ascending order. The set must not change during the enumeration.</summary>
+    /// <summary>Returns the values from the given one on, in ascending order. The set must not change during the enumeration.</summary>
     public IEnumerable<T> From(T first)
     {
         var (page, at) = Locate(first);
@@ -78,12 +79,12 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
         }
     }
 
-    // The index is negative for a missing value, as that of a binary search is.
+    // As in a binary search, the index of a missing value is the bitwise complement of its insertion point.
     private (int Page, int At) Locate(T value)
     {
         var (from, to) = (1, _pages.Count);
 
-        // Queues and lists of the newest work at the front.
+        // A fast path for the first page, because queues and newest-first lists mostly work at the front.
         if (to > 1 && _pages[1][0].CompareTo(value) > 0) to = 1;
         while (from < to)
         {
@@ -95,7 +96,8 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
         return (from - 1, CollectionsMarshal.AsSpan(_pages[from - 1]).BinarySearch(value));
     }
 
-    // Values that come in ascending or descending order leave full pages behind.
+    // Splits a full page, and returns the new insertion point. An insertion at the front of a page or the end of the set starts a new page,
+    // so that values that arrive in order leave full pages behind.
     private (int Page, int At) Split(int page, int at)
     {
         var cut = at == 0 || (at == PageLength && page == _pages.Count - 1) ? at : PageLength / 2;

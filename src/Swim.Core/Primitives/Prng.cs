@@ -1,14 +1,15 @@
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// A small seeded random source (SplitMix64: Steele, Lea, Flood 2014). The same seed gives the same numbers on every machine.
-/// Not for secrets. A core owns one; the host seeds it, the simulator from (run seed, node id).
+/// A small, seeded pseudorandom number generator (SplitMix64; Steele, Lea and Flood 2014). The same seed produces the same numbers on every
+/// machine, which makes the core reproducible. Each core owns one generator, which its host seeds. The simulator derives that seed from the
+/// run's seed and the node ID. Don't use this class for secrets.
 /// </summary>
 public sealed class Prng(ulong seed)
 {
     private ulong _state = seed;
 
-    /// <summary>64 uniform bits.</summary>
+    /// <summary>Returns 64 uniformly distributed bits.</summary>
     public ulong NextUInt64()
     {
         _state += 0x9E3779B97F4A7C15UL;
@@ -18,21 +19,23 @@ public sealed class Prng(ulong seed)
         return z ^ (z >> 31);
     }
 
-    /// <summary>Uniform in [0, <paramref name="bound"/>); the bound must be positive.</summary>
+    /// <summary>
+    /// Returns a uniformly distributed number that is at least 0 and less than <paramref name="bound"/>, which must be positive.
+    /// </summary>
     public int Next(int bound)
     {
         Invariant.Holds(bound > 0, "Prng.Next needs a positive bound");
         return (int)Math.BigMul(NextUInt64(), (ulong)bound, out _);
     }
 
-    /// <summary>True in <paramref name="perMille"/> of 1,000 calls.</summary>
+    /// <summary>Returns true with a probability of <paramref name="perMille"/> in 1,000.</summary>
     public bool Chance(int perMille) => Next(1000) < perMille;
 
-    /// <summary>A duration uniform in [<paramref name="min"/>, <paramref name="max"/>].</summary>
+    /// <summary>Returns a uniformly distributed duration from <paramref name="min"/> through <paramref name="max"/>.</summary>
     public TimeSpan Between(TimeSpan min, TimeSpan max) =>
         max <= min ? min : new TimeSpan(min.Ticks + (long)Math.BigMul(NextUInt64(), (ulong)(max.Ticks - min.Ticks + 1), out _));
 
-    /// <summary>Puts the list in random order (Fisher and Yates).</summary>
+    /// <summary>Puts the list in random order, using the Fisher-Yates shuffle.</summary>
     public void Shuffle<T>(IList<T> list)
     {
         for (var i = list.Count - 1; i > 0; i--)

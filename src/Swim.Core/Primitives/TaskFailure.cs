@@ -1,16 +1,24 @@
 namespace Swim.Core.Primitives;
 
-/// <summary>Why an attempt or a task failed: as its tool or executor reports it, as it is stored, and as it is shown.</summary>
-/// <param name="Code">In capitals, for programs: <c>INVALID_ARGUMENT</c>, <c>TIMEOUT</c>, or the tool's own. Empty where there is no
-/// failure.</param>
-/// <param name="Message">A sentence for people.</param>
-/// <param name="Retryable">False: another attempt would fail in the same way, so none is made.</param>
-/// <param name="RetryAfter">How long to wait at least before another attempt; zero leaves it to the retry policy. Not stored.</param>
+/// <summary>
+/// Describes why an attempt or a task failed. The same type is used when a tool or executor reports the failure, when it is stored, and
+/// when it is displayed.
+/// </summary>
+/// <param name="Code">
+/// An error code for programs, such as <c>INVALID_ARGUMENT</c>, <c>TIMEOUT</c>, or the tool's own code. It is empty if there is no failure.
+/// </param>
+/// <param name="Message">A human-readable description.</param>
+/// <param name="Retryable">False if another attempt would fail in the same way, so the task isn't retried.</param>
+/// <param name="RetryAfter">
+/// The minimum delay before the next attempt, or zero to leave the delay to the retry policy. It isn't stored.
+/// </param>
 public sealed record TaskFailure(string Code, string Message, bool Retryable, TimeSpan RetryAfter = default)
 {
-    /// <summary>No failure.</summary>
+    /// <summary>The value that stands for no failure.</summary>
     public static readonly TaskFailure None = new("", "", false);
 
-    /// <summary>True if the handler has only put its work off for <see cref="RetryAfter"/>. A status does not store it.</summary>
+    /// <summary>
+    /// True if the handler has only postponed its work for <see cref="RetryAfter"/>. A task's status doesn't store this flag.
+    /// </summary>
     internal bool IsSnooze { get; init; }
 }

@@ -1,64 +1,68 @@
 namespace Swim.Core.Primitives;
 
-/// <summary>Where a task stands. SKIPPED is never written, always derived from the tasks it depends on.</summary>
+/// <summary>The state of a task. SKIPPED is never stored, because it is derived from the task's dependencies.</summary>
 public enum TaskState : byte
 {
-    /// <summary>Waits for its dependencies or for a slot.</summary>
+    /// <summary>The task is waiting for its dependencies or for a slot.</summary>
     Pending = 1,
 
-    /// <summary>Granted to an executor; the dispatch may be under way.</summary>
+    /// <summary>The task has been assigned to an executor, which may not have received it yet.</summary>
     Claimed = 2,
 
-    /// <summary>The executor said that it runs.</summary>
+    /// <summary>The executor has reported that the task is running.</summary>
     Running = 3,
 
-    /// <summary>Failed, and waits for its next attempt.</summary>
+    /// <summary>An attempt has failed, and the task is waiting for its next attempt.</summary>
     RetryWait = 4,
 
-    /// <summary>Ended with a result. Terminal; outranks the other ends.</summary>
+    /// <summary>The task has finished with a result. This final state outranks the other final states in a merge.</summary>
     Succeeded = 5,
 
-    /// <summary>Ended without one. Terminal.</summary>
+    /// <summary>The task has finished without a result. This state is final.</summary>
     Failed = 6,
 
-    /// <summary>Ended because its workflow was cancelled. Terminal.</summary>
+    /// <summary>The task has finished because its workflow was cancelled. This state is final.</summary>
     Cancelled = 7,
 
-    /// <summary>Will not run: a dependency did not succeed. Derived, never written.</summary>
+    /// <summary>The task won't run, because a dependency didn't succeed. This state is derived, and never stored.</summary>
     Skipped = 8,
 }
 
-/// <summary>Where a workflow stands; its end is derived from its tasks, never written.</summary>
+/// <summary>The state of a workflow. A final state is derived from the workflow's tasks instead of being stored.</summary>
 public enum WorkflowState : byte
 {
     /// <summary>Some task may still run.</summary>
     Running = 1,
 
-    /// <summary>Someone asked for its end.</summary>
+    /// <summary>Cancellation has been requested.</summary>
     Cancelling = 2,
 
-    /// <summary>Compensations run.</summary>
+    /// <summary>Compensations are running.</summary>
     RollingBack = 3,
 
     /// <summary>Every task succeeded.</summary>
     Succeeded = 4,
 
-    /// <summary>Some tasks succeeded, some did not.</summary>
+    /// <summary>Some tasks succeeded, and some didn't.</summary>
     Partial = 5,
 
     /// <summary>No task succeeded.</summary>
     Failed = 6,
 
-    /// <summary>Cancelled before every task had ended by itself.</summary>
+    /// <summary>The workflow was cancelled before all of its tasks had finished.</summary>
     Cancelled = 7,
 }
 
-/// <summary>Questions about states.</summary>
+/// <summary>Extension methods for task and workflow states.</summary>
 public static class States
 {
-    /// <summary>True when nothing further happens to the task within its generation.</summary>
+    /// <summary>
+    /// Returns true if the task has finished. It can then run again only in a new generation, such as after a manual retry.
+    /// </summary>
     public static bool IsTerminal(this TaskState state) => state >= TaskState.Succeeded;
 
-    /// <summary>True when nothing further happens to the workflow within its generation.</summary>
+    /// <summary>
+    /// Returns true if the workflow has finished. It can then continue only in a new generation, such as after a manual retry.
+    /// </summary>
     public static bool IsTerminal(this WorkflowState state) => state >= WorkflowState.Succeeded;
 }

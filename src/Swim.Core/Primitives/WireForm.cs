@@ -3,18 +3,21 @@ using MessagePack;
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// The bytes of a message, or of a structure in one: a list of fields. It may end with optional fields, and a reader passes over those that
-/// it does not know. So a new field is one call of <c>Then</c>. Reading throws what <see cref="Malformed.Covers"/> names.
+/// Describes how a message between nodes, or a structure within one, is serialized as a MessagePack array. The array has required fields
+/// followed by optional ones, and a reader skips any fields that it doesn't know. Adding a field therefore takes one call of <c>Then</c>,
+/// and is compatible with older nodes. For malformed input, reading throws the exceptions that <see cref="Malformed.Covers"/> recognizes.
 /// </summary>
-/// <param name="fields">How many fields are always there.</param>
-/// <param name="write">Writes those, for a reader of that language level.</param>
-/// <param name="read">Reads them.</param>
+/// <param name="fields">The number of required fields.</param>
+/// <param name="write">
+/// Writes the required fields for a reader with the given language level, which is the version of the protocol that the reader understands.
+/// </param>
+/// <param name="read">Reads the required fields.</param>
 internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.Reading<T> read)
 {
     private readonly List<(int Level, Func<T, bool> Has, Writing Write, Adding Read)> _optional = [];
     private (int Level, Func<T, bool> Holds)? _condition;
 
-    /// <summary>A form whose first fields are the same for every reader.</summary>
+    /// <summary>Creates a form whose required fields are the same at every language level.</summary>
     public WireForm(int fields, Packed.Writing<T> write, Packed.Reading<T> read)
         : this(fields, (ref to, value, _) => write(ref to, value), read)
     {
@@ -25,9 +28,9 @@ internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.
     public delegate T Adding(ref MessagePackReader reader, T value);
 
     /// <summary>
-    /// Adds an optional field. The list ends with the last field that the value <paramref name="has"/> and whose language
-    /// <paramref name="level"/> the reader understands. A field that must never be left out has level 0, and its sender has to
-    /// choose a reader that knows it.
+    /// Adds an optional field. The array ends with the last field that the value <paramref name="has"/> and whose language
+    /// <paramref name="level"/> the reader supports. A field that must never be omitted has level 0, and its sender must then choose a
+    /// reader that knows it.
     /// </summary>
     public WireForm<T> Then(int level, Func<T, bool> has, Writing write, Adding read)
     {
@@ -35,11 +38,13 @@ internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.
         return this;
     }
 
-    /// <summary>Adds an optional field that is the same for every reader.</summary>
+    /// <summary>Adds an optional field that is written in the same way at every language level.</summary>
     public WireForm<T> Then(int level, Func<T, bool> has, Packed.Writing<T> write, Adding read) =>
         Then(level, has, (ref to, value, _) => write(ref to, value), read);
 
-    /// <summary>For a class that has several forms: this one is taken for such values, and for readers from that level on.</summary>
+    /// <summary>
+    /// Restricts this form to matching values, and to readers with at least the given level. Use it for a type that has several forms.
+    /// </summary>
     public WireForm<T> OnlyIf(int level, Func<T, bool> holds)
     {
         _condition = (level, holds);
@@ -48,21 +53,21 @@ internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.
 
     public bool Fits(T value, int level) => _condition is not { } only || (level >= only.Level && only.Holds(value));
 
-    /// <summary>Writes a structure for a reader of that language level; nil for none.</summary>
+    /// <summary>Writes a structure for a reader with the given language level, or nil for a null value.</summary>
     public void Write(ref MessagePackWriter writer, T? value, int level)
     {
         if (value is null) writer.WriteNil();
         else Write(ref writer, null, value, level);
     }
 
-    /// <summary>Writes a list of structures.</summary>
+    /// <summary>Writes an array of structures.</summary>
     public void WriteList(ref MessagePackWriter writer, IReadOnlyList<T> values, int level)
     {
         writer.WriteArrayHeader(values.Count);
         foreach (var value in values) Write(ref writer, value, level);
     }
 
-    /// <summary>Writes the list; that of a message begins with its type.</summary>
+    /// <summary>Writes the array. For a message, <paramref name="type"/> is written as the first field.</summary>
     public void Write(ref MessagePackWriter writer, byte? type, T value, int level)
     {
         var more = _optional.Count;
@@ -76,7 +81,7 @@ internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.
     /// <summary>Reads a structure.</summary>
     public T Read(ref MessagePackReader reader) => Read(ref reader, reader.ReadArrayHeader());
 
-    /// <summary>Reads the <paramref name="count"/> fields that are left of a list.</summary>
+    /// <summary>Reads the remaining <paramref name="count"/> fields of an array whose header has already been read.</summary>
     public T Read(ref MessagePackReader reader, int count)
     {
         Malformed.Unless(count >= fields, "a list has its fields");

@@ -3,7 +3,10 @@ using MessagePack;
 
 namespace Swim.Core.Primitives;
 
-/// <summary>The forms of a family of messages, each written as <c>[type, fields…]</c>. The first that fits a value writes it.</summary>
+/// <summary>
+/// Serializes a family of message types, each as a MessagePack array <c>[type, fields…]</c>. It maps each type code to a <c>WireForm</c>. A
+/// value is written by the first registered form that applies to it.
+/// </summary>
 internal sealed class WireTable<TType, TBase>
     where TType : struct, Enum
 {
@@ -18,7 +21,7 @@ internal sealed class WireTable<TType, TBase>
         _rows.Add(_byType[number] = new Row<T>(type, number, form));
     }
 
-    /// <summary>Writes the value as a node of that language level reads it.</summary>
+    /// <summary>Writes the value in the form that a node with the given language level can read.</summary>
     public void Write(ref MessagePackWriter writer, TBase value, int level)
     {
         foreach (var row in _rows)
@@ -29,7 +32,10 @@ internal sealed class WireTable<TType, TBase>
         Invariant.Holds(false, $"every message has bytes, {value!.GetType().Name} has none");
     }
 
-    /// <summary>Reads one of any type, or of those named: an envelope that could hold its like would nest without end.</summary>
+    /// <summary>
+    /// Reads a message of any type, or only of the types that <paramref name="isAllowed"/> accepts. An envelope uses that filter, because
+    /// envelopes could otherwise nest without limit.
+    /// </summary>
     public TBase Read(ref MessagePackReader reader, Func<TType, bool>? isAllowed = null)
     {
         var count = reader.ReadArrayHeader();

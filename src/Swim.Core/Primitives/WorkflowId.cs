@@ -5,27 +5,28 @@ using System.Text;
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// The identity of a run: 8 bytes that place it on the ring (from namespace and idempotency key, or random) and 8 bytes of its
-/// content (canonical definition and input). Written as 32 hexadecimal digits.
+/// Identifies a workflow. <paramref name="Place"/> is the placement hash, which selects the workflow's bucket. It is derived from the
+/// namespace and the idempotency key, or is random. <paramref name="Content"/> is a hash of the canonical definition and input. An ID is
+/// written as 32 hexadecimal digits.
 /// </summary>
 public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparable<WorkflowId>
 {
-    // Making one takes longer than hashing a small document.
+    // The instance is reused, because creating one takes longer than hashing a small document.
     [ThreadStatic]
     private static IncrementalHash? _hash;
 
-    /// <summary>The id of a submission without a key: placed by <paramref name="random"/> bits.</summary>
+    /// <summary>Creates the ID of a submission without a key, using <paramref name="random"/> as its placement hash.</summary>
     public static WorkflowId FromRandom(ulong random, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
         new(random, ContentOf(definition, input));
 
-    /// <summary>The id of a submission with a key: the same from every node.</summary>
+    /// <summary>Creates the ID of a submission with a key. Every node computes the same ID.</summary>
     public static WorkflowId FromKey(string @namespace, string key, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
         new(PlaceOf(@namespace, key), ContentOf(definition, input));
 
-    /// <summary>Where all submissions with this key are placed.</summary>
+    /// <summary>Returns the placement hash of all submissions with this key.</summary>
     public static ulong PlaceOf(string @namespace, string key) => StableHash.Of($"{@namespace.Length}:{@namespace}:{key}");
 
-    /// <summary>Reads the form that <see cref="ToString"/> writes.</summary>
+    /// <summary>Parses the form that <see cref="ToString"/> returns.</summary>
     public static bool TryParse(string? text, out WorkflowId id)
     {
         id = default;
@@ -35,23 +36,23 @@ public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparab
         return true;
     }
 
-    /// <summary>Orders by place, then content.</summary>
+    /// <summary>Orders by placement hash, and then by content hash.</summary>
     public int CompareTo(WorkflowId other)
     {
         var byPlace = Place.CompareTo(other.Place);
         return byPlace != 0 ? byPlace : Content.CompareTo(other.Content);
     }
 
-    /// <summary>Orders by place, then content.</summary>
+    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
     public static bool operator <(WorkflowId left, WorkflowId right) => left.CompareTo(right) < 0;
 
-    /// <summary>Orders by place, then content.</summary>
+    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
     public static bool operator >(WorkflowId left, WorkflowId right) => left.CompareTo(right) > 0;
 
-    /// <summary>Orders by place, then content.</summary>
+    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
     public static bool operator <=(WorkflowId left, WorkflowId right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Orders by place, then content.</summary>
+    /// <summary>Orders as <see cref="CompareTo"/>.</summary>
     public static bool operator >=(WorkflowId left, WorkflowId right) => left.CompareTo(right) >= 0;
 
     /// <inheritdoc/>
@@ -60,7 +61,7 @@ public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparab
     private static bool TryHex(ReadOnlySpan<char> digits, out ulong value) =>
         ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 
-    // SHA-256, since the content decides whether two submissions under one key are the same.
+    // The hash is cryptographic, because it decides whether two submissions with the same key are the same.
     private static ulong ContentOf(ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input)
     {
         definition = HashedJson.Of(definition);

@@ -5,8 +5,9 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Tells damage that stays from a failure that may pass. A file whose bytes can be read and have a bad checksum will never be whole again,
-/// while a missing file or a read error may be mended.
+/// Checks damaged history files in the background, to distinguish permanent corruption from a failure that may be transient. A file that
+/// can be read but has a bad checksum will never recover, whereas a missing file or a read error might. <c>HistoryFileRepairer</c> gives up
+/// on corrupt data sooner.
 /// </summary>
 internal sealed class CorruptFiles(CellStore store, HistoryJobs jobs)
 {
@@ -14,12 +15,12 @@ internal sealed class CorruptFiles(CellStore store, HistoryJobs jobs)
     private readonly HashSet<HistoryFile> _corrupt = [];
     private bool _isBusy;
 
-    /// <summary>True where some files are damaged, and each of them has a bad checksum.</summary>
+    /// <summary>True if some files are damaged, and every one of them has a bad checksum.</summary>
     public bool ExplainAllDamage => _corrupt.Count > 0 && Damaged.All(_corrupt.Contains);
 
     private IEnumerable<HistoryFile> Damaged => store.History.All.Where(static file => file is { IsDamaged: true, IsDead: false });
 
-    /// <summary>Checks the next damaged file. Each is checked once.</summary>
+    /// <summary>Starts checking the next damaged file. Each file is checked once.</summary>
     public void Tend()
     {
         _checked.RemoveWhere(static file => file.IsDead);
@@ -34,7 +35,9 @@ internal sealed class CorruptFiles(CellStore store, HistoryJobs jobs)
         });
     }
 
-    /// <summary>Reads all of a file. Unlike <see cref="CheckFile"/> it fails only where the medium does.</summary>
+    /// <summary>
+    /// Reads a whole file. Unlike <see cref="CheckFile"/>, it reports a bad checksum as its result, and fails only if the disk does.
+    /// </summary>
     private sealed record FindCorruption(HistoryFile File) : HistoryJob<Verdict>
     {
         public override HistoryLane Lane => HistoryLane.Upkeep;

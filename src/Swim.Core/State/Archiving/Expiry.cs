@@ -9,8 +9,9 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Has the collector look at sealed workflows and tombstones whose time is over. The rows of a file say which may be, their packs are
-/// loaded a few at a time, and the collector decides as it does for all others.
+/// Brings expired workflows and tombstones from history files to the garbage collector, which examines only what is in memory. It searches
+/// each file's summary rows for archive entries that may have expired, and loads those entries a few at a time. The collector then decides
+/// as it does for any other workflow.
 /// </summary>
 internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector collector, HistoryJobs jobs, PackLoads loads)
 {
@@ -22,7 +23,7 @@ internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector
     private long _roundTicks;
     private bool _isBusy;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Starts the next step of the current round, unless a job or the collector is still busy with the previous step.</summary>
     public void Tend()
     {
         if (_isBusy || collector.IsHastened || store.System.Pause.IsOn) return;
@@ -33,7 +34,7 @@ internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector
 
     private void BeginRound()
     {
-        // Until every member was heard nothing is due, and after a start that takes only seconds.
+        // Nothing can expire until the horizon is known, which requires a repair with every member. After startup, that takes only seconds.
         if (store.History.All.Count == 0 || collector.Horizon.Value == default) return;
         _roundTicks = call.Now.After(collector.RoundTime);
         foreach (var file in store.History.All) _files.Enqueue(file);
@@ -83,5 +84,6 @@ internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector
         return set;
     }
 
+    /// <summary>The buckets that this node plans and owns, cached for one <c>Placement</c>.</summary>
     private sealed record OwnBuckets(Placement Placement, BucketSet Planned, BucketSet Owned);
 }

@@ -4,34 +4,38 @@ using Swim.Core.Cells.Packs;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// What goes into one pack: a tree of workflows, with all that shares a place with one of them. Each of these can change what is derived of
-/// the others, so they are in memory together or not at all.
+/// The workflows and tombstones that go into one archive entry: a tree of workflows, plus everything that shares a placement hash (the
+/// first half of the ID) with one of them. Each member can affect the derived state of the others, so they are all in memory or all
+/// archived. A group is identified by its lowest placement hash.
 /// </summary>
 internal sealed class Family(Bucket bucket, ulong firstPlace)
 {
     public FamilyMark Mark => new(bucket, firstPlace, Version, Workflows.Count + Tombstones.Count);
 
-    /// <summary>Ascending by ID.</summary>
+    /// <summary>The group's workflows, sorted by ID.</summary>
     public List<WorkflowCells> Workflows { get; } = new(1);
 
     public List<Cell> Tombstones { get; } = [];
 
-    /// <summary>The <see cref="Bucket.Version"/> of its last change.</summary>
+    /// <summary>The <see cref="Bucket.Version"/> at which any member last changed.</summary>
     public long Version { get; private set; }
 
     public long HeldBytes { get; private set; }
 
-    /// <summary>The memory that a copy of its cells takes.</summary>
+    /// <summary>The memory that a copy of the cells needs. A copy can't use payload templates.</summary>
     public long CopyBytes => HeldBytes + Workflows.Sum(static workflow => (long)workflow.SharedBytes);
 
-    /// <summary>The cells of its workflows, and its tombstones, ascending by key.</summary>
+    /// <summary>The cells of the workflows and the tombstones, sorted by key.</summary>
     public IEnumerable<Cell> Cells => Tombstones.Count == 0
         ? Workflows.SelectMany(static workflow => workflow.All)
         : Workflows.Select(static workflow => (workflow.Id, Cells: workflow.All))
             .Concat(Tombstones.Select(static tombstone => (Id: tombstone.Key.Workflow, Cells: Enumerable.Repeat(tombstone, 1))))
             .OrderBy(static member => member.Id).SelectMany(static member => member.Cells);
 
-    /// <summary>The families of a bucket that are not loaded, and whose members may all be sealed, by their first places.</summary>
+    /// <summary>
+    /// Returns a bucket's groups in which every member may be archived, keyed by lowest placement hash. Groups that are already archived
+    /// and only loaded, or are too large for one entry, are omitted.
+    /// </summary>
     public static Dictionary<ulong, Family> Of(Bucket bucket, Predicate<WorkflowCells> maySeal, Predicate<Cell> maySealTombstone)
     {
         var links = LinksOf(bucket);
@@ -57,6 +61,7 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
 
         return families;
 
+        // Returns the member's group, or null. One member that must stay in memory disqualifies its whole group.
         Family? Join<T>(ulong place, T member, Predicate<T> mayJoin)
         {
             var first = FirstOf(links, place);
@@ -71,7 +76,7 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
         }
     }
 
-    // A union-find over places, in which the least one stands for its set.
+    // Builds a union-find structure over placement hashes, in which the lowest hash represents its set.
     private static Dictionary<ulong, ulong> LinksOf(Bucket bucket)
     {
         var links = new Dictionary<ulong, ulong>();
@@ -107,6 +112,7 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
 }
 
 /// <summary>
-/// Tells whether a family is as it was, and keeps none of its cells alive. A change gives a member a higher version, or takes one away.
+/// Captures the state of an <c>ArchiveGroup</c> without keeping its cells alive, so that the archiver can detect a change. Any change
+/// either raises a member's version or removes a member.
 /// </summary>
 internal readonly record struct FamilyMark(Bucket Bucket, ulong FirstPlace, long Version, int Members);

@@ -5,16 +5,20 @@ using Swim.Core.Sealing.Rows;
 
 namespace Swim.Core.Sealing;
 
-/// <summary>The packs and rows of a file that is to be written. The core fills it, and then leaves it to <see cref="WriteFile"/>.</summary>
+/// <summary>
+/// Accumulates the archive entries (finished workflow trees) and summary rows of a history file that is about to be written. The core fills
+/// it, and then hands it to a <see cref="WriteFile"/> on another thread.
+/// </summary>
 internal sealed class FileContent
 {
     private const int SmallBytes = 16 * 1_024;
 
     private long _blockBytes;
 
-    /// <summary>The packs of each block.</summary>
+    /// <summary>The entries of each block.</summary>
     public List<List<CompactCells>> Blocks { get; } = [];
 
+    /// <summary>The ordinal of the first entry in each block.</summary>
     public List<int> FirstPacks { get; } = [];
 
     public List<HistoryRow> Rows { get; } = [];
@@ -23,10 +27,10 @@ internal sealed class FileContent
 
     public int Packs { get; private set; }
 
-    /// <summary>Adds the next pack. Gives its outline and about its size.</summary>
+    /// <summary>Adds a group of workflows as the next entry. Returns the entry's outline and approximate size.</summary>
     public (PackOutline Outline, long Bytes) Add(Family family)
     {
-        // Most families are one small workflow, whose cells are then decoded only once.
+        // Most groups are one small workflow, whose cells this path decodes only once.
         if (family is { Workflows: [{ HeldBytes: < SmallBytes } only], Tombstones: [] })
         {
             var cells = only.All.ToList();
@@ -40,14 +44,14 @@ internal sealed class FileContent
         return Add(family.Cells, rows);
     }
 
-    /// <summary>The same for cells that ascend by key, and their rows.</summary>
+    /// <summary>Adds an entry from its cells, which must be sorted by key, and its rows.</summary>
     public (PackOutline Outline, long Bytes) Add(IEnumerable<Cell> cells, IReadOnlyList<HistoryRow> rows)
     {
         var pack = new CompactCells(rows[0].Bucket);
         foreach (var cell in cells) pack.Add(cell);
         var outline = PackOutline.Of(pack);
         pack.Close();
-        // A large pack has a block to itself, or its neighbours would take as long to read.
+        // A large entry gets its own block, because reading its neighbors would otherwise take as long as reading it.
         if (Blocks.Count == 0 || _blockBytes >= HistoryFormat.BlockBytes || _blockBytes + pack.Bytes > HistoryFormat.PieceBytes)
         {
             Blocks.Add([]);

@@ -6,8 +6,9 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Deletes the files that no checkpoint names. Sealing and thawing are not in the log, so it also asks for checkpoints: to be rid of dead
-/// files, and so that a start need not hold in memory what was sealed since the last one.
+/// Deletes the history files that no checkpoint refers to any more. Archiving and unarchiving aren't logged, so this class also requests
+/// checkpoints. A checkpoint lets files without live entries be deleted, and saves a restart from loading everything that was archived
+/// since the previous one.
 /// </summary>
 internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom room, HistoryJobs jobs, SealingOptions options)
 {
@@ -17,7 +18,7 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
     private long _lookTicks;
     private long? _deadSinceTicks;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Deletes unreferenced files, and checks once per second whether a checkpoint is needed.</summary>
     public void Tend()
     {
         var history = store.History;
@@ -41,7 +42,7 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
         List<HistoryFile> files = [.. store.History.Unnamed];
         store.History.Unnamed.Clear();
         files.ForEach(store.History.Remove);
-        // After a failure they are dead files once more, and wait for the next checkpoint.
+        // If the deletion fails, the files return to the catalog without live entries, and are deleted after the next checkpoint.
         jobs.Start(new DeleteFiles(files.ConvertAll(static file => file.Name)), deleted =>
         {
             if (deleted is null) files.ForEach(file => store.History.Add(file));
@@ -49,7 +50,7 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
     }
 }
 
-/// <summary>Deletes those of the files that are there.</summary>
+/// <summary>Deletes those of the named files that exist.</summary>
 internal sealed record DeleteFiles(IReadOnlyList<string> Names) : HistoryJob<IReadOnlyList<string>>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;

@@ -6,7 +6,9 @@ using Swim.Core.Sealing.Rows;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// The times by which the collector goes, as far as a row can answer them. Files have no due times: the retention may change.
+/// Applies the garbage collector's time limits to the summary rows of a history file, to find workflows and tombstones that may have
+/// expired. The files don't store expiry times, because the retention setting can change. <paramref name="HorizonMs"/> is the time up to
+/// which this node has received every member's writes, and nothing later can be deleted.
 /// </summary>
 internal sealed record DueLimits(long NowMs, long HorizonMs, ForgettingOptions Forgetting)
 {
@@ -22,14 +24,16 @@ internal sealed record DueLimits(long NowMs, long HorizonMs, ForgettingOptions F
     {
         if (row.LastWriteMs >= HorizonMs) return false;
         if (row.Section == SectionKind.Tombstones) return true;
+
+        // A child is deleted with its parent, so only top-level workflows expire.
         return !row.Kind.IsChild && NowMs - row.Place.Created.PhysicalMs > 2 * Forgetting.Grace.TotalMilliseconds
             && NowMs - row.LastWriteMs > row.RetentionMsUnder(Forgetting);
     }
 }
 
 /// <summary>
-/// Finds the packs of a file, in its order, with workflows that are due in the buckets <paramref name="Planned"/>, or with tombstones that
-/// are in those <paramref name="Owned"/>.
+/// Finds a history file's archive entries that may have expired, in file order. It considers workflows in the buckets that this node plans
+/// (<paramref name="Planned"/>), and tombstones in the buckets that it owns (<paramref name="Owned"/>).
 /// </summary>
 internal sealed record FindDue(FileSnapshot Snapshot, DueLimits Limits, BucketSet Planned, BucketSet Owned) : HistoryJob<List<PackAddress>>
 {

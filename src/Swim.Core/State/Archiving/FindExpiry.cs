@@ -7,8 +7,9 @@ using Swim.Core.Sealing.Rows;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Reads all packs of a bucket, and finds out when the retention of the unreadable ones ends. Their rows say so. Where those are damaged
-/// too, the file's table says when its last workflow ended, which is enough unless some workflow has a retention of its own.
+/// Reads all archive entries of a bucket, and determines when the retention of the unreadable entries ends. That time comes from their
+/// summary rows. If those are damaged too, it comes from the latest finish time in the file's table, which suffices unless a workflow has
+/// its own retention period.
 /// </summary>
 internal sealed record FindExpiry(IReadOnlyList<PackAddress> Addresses, ForgettingOptions Forgetting) : HistoryJob<FoundExpiry>
 {
@@ -26,6 +27,8 @@ internal sealed record FindExpiry(IReadOnlyList<PackAddress> Addresses, Forgetti
     private long ExpiryOf(HistoryDisk disk, HistoryFile file, IEnumerable<PackAddress> packs)
     {
         if (file.Table is not { } table) return Never;
+
+        // Marking only the unreadable entries as live makes the reader return only their rows.
         var chosen = new BitArray(table.Packs);
         foreach (var pack in packs.Where(pack => pack.Ordinal < table.Packs)) chosen[pack.Ordinal] = true;
         return Enum.GetValues<SectionKind>().Max(kind => ExpiryOf(new RowReader(disk, new FileSnapshot(file, chosen), kind), kind));
@@ -36,7 +39,7 @@ internal sealed record FindExpiry(IReadOnlyList<PackAddress> Addresses, Forgetti
         var isDeleted = kind == SectionKind.Tombstones;
         try
         {
-            // A child is deleted with its parent, whatever its own retention is.
+            // A child is deleted with its parent, regardless of its own retention period.
             return reader.Rows(BucketSet.All())
                 .Select(row => row.LastWriteMs + (row.Kind.IsChild || isDeleted ? 0 : row.RetentionMsUnder(Forgetting)))
                 .DefaultIfEmpty().Max();
@@ -49,5 +52,7 @@ internal sealed record FindExpiry(IReadOnlyList<PackAddress> Addresses, Forgetti
     }
 }
 
-/// <summary>The packs of a bucket, and when the retention of the last unreadable one ends, as a wall time.</summary>
+/// <summary>
+/// The recount of a bucket's archive entries, and the Unix time at which the retention of the last unreadable entry ends.
+/// </summary>
 internal sealed record FoundExpiry(Counted Counted, long ExpiryMs);

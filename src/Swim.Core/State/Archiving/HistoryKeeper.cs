@@ -3,7 +3,10 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Sealing;
 
-/// <summary>Puts the parts together that write, check, mend and delete this node's history files.</summary>
+/// <summary>
+/// Creates and drives the background components that maintain a node's history files, to which finished workflows are archived. They write,
+/// verify, repair, compact and delete the files, and expire their content.
+/// </summary>
 internal sealed class HistoryKeeper
 {
     private readonly CellStore _store;
@@ -38,7 +41,7 @@ internal sealed class HistoryKeeper
         PacksLost = _mender.LostCount,
     };
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Lets each component do its periodic work.</summary>
     public void Tend()
     {
         Sealer.Tend();
@@ -53,24 +56,24 @@ internal sealed class HistoryKeeper
         _unreadable.Tend();
         _expiry.Tend();
 
-        // What it thaws during a scan would be counted both in memory and in its file.
+        // The compactor waits for a running scan, which would count an unarchived workflow both in memory and in its file.
         if (!_store.History.IsMemoryScanned) _rewriter.Tend();
         _scrubber.Tend();
     }
 }
 
-/// <summary>What a node has in history files.</summary>
-/// <param name="Files">How many there are.</param>
-/// <param name="Bytes">Their size.</param>
-/// <param name="Workflows">The ended workflows in them.</param>
+/// <summary>Statistics about a node's history files, which hold its archived workflows.</summary>
+/// <param name="Files">The number of files.</param>
+/// <param name="Bytes">The total size of the files.</param>
+/// <param name="Workflows">The number of finished workflows in the files.</param>
 public sealed record HistoryLook(int Files, long Bytes, long Workflows)
 {
-    /// <summary>How many packs were brought into memory since the start.</summary>
+    /// <summary>The number of archive entries (workflow trees) that have been loaded into memory since startup.</summary>
     public long PacksRead { get; init; }
 
-    /// <summary>How many files were found damaged since the start.</summary>
+    /// <summary>The number of files that have been found damaged since startup.</summary>
     public long DamagedFiles { get; init; }
 
-    /// <summary>How many packs could not be read since the start, and were asked of the other owners.</summary>
+    /// <summary>The number of archive entries that couldn't be read since startup, and were requested from the other owners.</summary>
     public long PacksLost { get; init; }
 }

@@ -7,13 +7,13 @@ using Swim.Core.Sealing.Rows;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Makes the index of buckets anew that have lost it with their part of the checkpoint, on a node without another owner. It runs after the
-/// replay of the log. A file does not say which of its packs have died, so the latest that is known of a place wins: what the log has
-/// brought, and then the newest file. Design: docs/internals/history.md.
+/// Rebuilds the archive index of buckets that have lost it with a damaged checkpoint, by reading the history files. It runs after the log
+/// has been replayed, on a node that has no other owner to copy from. A file doesn't record which of its entries are obsolete, so the
+/// newest information about a workflow wins: first the log, and then the newest file. See docs/internals/history.md.
 /// </summary>
 internal sealed class IndexRebuild(CellStore store, HistoryDisk disk)
 {
-    /// <summary>Gives how many workflows have come back.</summary>
+    /// <summary>Rebuilds the indexes, and returns the number of recovered workflows.</summary>
     public long Run()
     {
         if (store.History.All.Count == 0) return 0;
@@ -35,7 +35,7 @@ internal sealed class IndexRebuild(CellStore store, HistoryDisk disk)
             }
             catch (UnreadableHistoryException)
             {
-                // The rows before the damage count, and so do the other sections.
+                // The rows before the damage are still used, and so are the other sections.
             }
         }
 
@@ -46,7 +46,7 @@ internal sealed class IndexRebuild(CellStore store, HistoryDisk disk)
     {
         var (bucket, places) = (store.Find(address.Bucket)!, outline.Places);
         if (places.Any(place => HasLater(bucket, place))) return false;
-        // No other owner can supply the writes before them, and a pack must not lie beyond a gap in the context.
+        // No other owner can supply the earlier writes, and an archived write must not be beyond a gap in the causal context.
         foreach (var write in outline.Sums.HighestWrites) bucket.Context.AddRange(write.Writer, 1, write.Seq);
         if (places.All(place => bucket.WorkflowsAt(place).Count == 0))
         {
@@ -55,12 +55,13 @@ internal sealed class IndexRebuild(CellStore store, HistoryDisk disk)
             return true;
         }
 
-        // The log has changed the workflow, which would have thawed its pack.
+        // The log has changed the workflow, which would have unarchived its entry. So the entry's cells are merged into memory.
         if (disk.ReadPack(address) is not { } pack) return false;
         foreach (var cell in pack.Cells) bucket.Merge(cell);
         return true;
     }
 
+    // Returns true if a tombstone, a submission or an already recovered entry has this placement hash (the first half of a workflow ID).
     private bool HasLater(Bucket bucket, ulong place) => bucket.Forgotten.FirstAt(place) is not null
         || bucket.WorkflowsAt(place).Exists(static workflow => workflow.Submission is not null)
         || (bucket.Sealed?.At(place) ?? []).Any(address => disk.ReadOutline(address)?.Places.Contains(place) == true);

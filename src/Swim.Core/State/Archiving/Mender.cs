@@ -7,25 +7,27 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Gives up packs that cannot be read, so that repair brings them from the other owners. Without another owner that is up it leaves them in
-/// the index: their workflows then count as unreadable, not as unknown, and keep their keys.
+/// Repairs damaged history files by dropping the archive entries (archived workflow trees) that can't be read, so that repair copies them
+/// from the other owners. If no other owner is up, the entries stay in the index. Their workflows then count as unreadable instead of
+/// unknown, and keep their keys.
 /// </summary>
 internal sealed class Mender(ReplicaCall call, CellStore store, Replicator replicator, HistoryJobs jobs)
 {
+    // For each bucket, since when this node may have had the only copy of its unreadable entries.
     private readonly Dictionary<int, long> _doubtedSinceTicks = [];
     private readonly CorruptFiles _corrupt = new(store, jobs);
     private bool _isBusy;
 
-    /// <summary>How many packs were given up since the start.</summary>
+    /// <summary>The number of entries that have been dropped since startup.</summary>
     public long LostCount { get; private set; }
 
-    // A bad checksum does not pass. The short wait lets the other owners say what they have.
+    // A bad checksum is permanent, so the wait is then only long enough for the other owners to report what they have.
     private TimeSpan Patience => replicator.Loads.Options.Patience / (_corrupt.ExplainAllDamage ? 60 : 1);
 
-    // A node whose stamps are refused is not ready until it is restamped, and restamping needs whole files.
+    // A node whose timestamps are rejected isn't ready until it has been restamped, and restamping needs intact files.
     private bool MayWork => replicator.Readiness.IsReady || replicator.Clock.AreStampsRefused;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Starts recounting the next bucket that has unreadable entries and may drop them.</summary>
     public void Tend()
     {
         var suspected = store.History.SuspectedBuckets;
@@ -41,6 +43,8 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
             _isBusy = false;
             if (store.Find(number) != bucket) return;
             foreach (var file in counted?.Unreadable.Select(static address => address.File).Distinct() ?? []) jobs.OnDamaged(file);
+
+            // If the recount failed or is outdated, the bucket is queued again.
             if (counted is null || part.Changes != changes || call.IsDiskFull || !MayGiveUp(number, Patience)) suspected.Add(number);
             else if (counted.Unreadable.Count > 0) GiveUp(bucket, counted);
             if (!suspected.Contains(number)) _doubtedSinceTicks.Remove(number);
@@ -50,11 +54,13 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
 
     private bool MayGiveUp(int bucket, TimeSpan patience)
     {
-        // The loss is not in the log. Records from before it, replayed over a checkpoint from after it, would bring the context back.
+        // The drop isn't logged. If earlier records were replayed over a checkpoint that includes the drop, they would restore the causal
+        // context, which would hide the loss.
         if (store.History.IsCheckpointUnderWay) return false;
         if (!OthersUp(bucket).Any()) return false;
         if (IsWithAnother(bucket)) return true;
-        // This may be the only copy, and the failure may pass. But an owner that lacks the bucket waits for its end.
+        // This may be the only copy, and the failure may be transient. But the wait must end, because an owner that is missing the bucket
+        // waits for it.
         _doubtedSinceTicks.TryAdd(bucket, call.Now.Ticks);
         return call.Now.Since(_doubtedSinceTicks[bucket]) >= patience;
     }
@@ -67,7 +73,7 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
 
     private void GiveUp(Bucket bucket, Counted counted)
     {
-        // What is in memory is not lost.
+        // A loaded entry isn't lost. It is unarchived, and the bucket is recounted.
         if (counted.Unreadable.Any(bucket.IsLoaded))
         {
             bucket.Thaw(counted.Unreadable.Contains);
@@ -83,7 +89,10 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
     }
 }
 
-/// <summary>Reads all packs of a bucket. What an unreadable one held is known only by adding up the others.</summary>
+/// <summary>
+/// Reads all archive entries of a bucket. The totals of an unreadable entry aren't known, so the bucket's new totals must be added up from
+/// the readable entries.
+/// </summary>
 internal sealed record Recount(IReadOnlyList<PackAddress> Addresses) : HistoryJob<Counted>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;
@@ -91,7 +100,7 @@ internal sealed record Recount(IReadOnlyList<PackAddress> Addresses) : HistoryJo
     protected override Counted Work(HistoryDisk disk) => Counted.Of(Addresses, disk);
 }
 
-/// <summary>The sums of the packs that can be read, and the others.</summary>
+/// <summary>The totals of a bucket's readable archive entries, and the addresses of the unreadable ones.</summary>
 internal sealed record Counted(PackSums Sums, HashSet<PackAddress> Unreadable)
 {
     public static Counted Of(IReadOnlyList<PackAddress> addresses, HistoryDisk disk)

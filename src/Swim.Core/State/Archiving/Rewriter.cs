@@ -7,8 +7,8 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Empties files that are damaged or have dead packs. It thaws their living packs, a few at a time, and those are sealed again with the
-/// next file.
+/// Compacts history files that are damaged or contain obsolete archive entries. History files are immutable, so it unarchives a file's live
+/// entries a few at a time. The archiver then writes them to a new file, and the old file can be deleted.
 /// </summary>
 internal sealed class Rewriter(ReplicaCall call, CellStore store, MemoryRoom room, PackLoads loads)
 {
@@ -16,8 +16,10 @@ internal sealed class Rewriter(ReplicaCall call, CellStore store, MemoryRoom roo
     private const int PacksAtOnce = 1_024;
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
-    // When each file is to be emptied, by its number.
+    // When each file is due for compaction, by file number.
     private readonly SortedDictionary<int, long> _dueTicks = [];
+
+    // The files that still had live entries after a compaction.
     private readonly HashSet<int> _tried = [];
     private readonly Queue<PackAddress> _left = [];
     private HistoryFile? _file;
@@ -25,7 +27,7 @@ internal sealed class Rewriter(ReplicaCall call, CellStore store, MemoryRoom roo
     private long? _lookTicks;
     private bool _isBusy;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Chooses a file if none is being compacted, and unarchives its next batch of entries.</summary>
     public void Tend()
     {
         if (_isBusy || store.History.IsBehind || store.Commons.IsTight) return;
@@ -56,7 +58,8 @@ internal sealed class Rewriter(ReplicaCall call, CellStore store, MemoryRoom roo
         _nextBucket = 0;
     }
 
-    // Packs of one file mostly expire together, so waiting saves most rewrites. How long one was dead before a start is not known.
+    // Returns how long to wait before compacting a file, or null if it needs no compaction. A file's entries mostly expire together, so
+    // waiting avoids most rewrites. The first check uses the short delay, because entries may have been obsolete long before startup.
     private TimeSpan? PatienceWith(HistoryFile file, bool isFirstLook)
     {
         var (whole, brief) = (loads.Options.RewriteAfter, loads.Options.RewriteAfter / 20);
@@ -80,7 +83,7 @@ internal sealed class Rewriter(ReplicaCall call, CellStore store, MemoryRoom roo
         });
     }
 
-    // What is left cannot be read. It may be mended meanwhile.
+    // Any entries that remain couldn't be read. The file is tried again later, because it may be repaired in the meantime.
     private void EndFile()
     {
         Forget(_file!);

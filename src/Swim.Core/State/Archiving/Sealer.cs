@@ -8,23 +8,33 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Moves ended workflows and tombstones into history files, one file in each round: it chooses them, packs them, has the file written, and
-/// then indexes those that have not changed meanwhile. Each turn does a little of that. Design: docs/internals/history.md.
+/// Moves finished workflows and tombstones from memory into history files. Workflows that belong together form an <c>ArchiveGroup</c>,
+/// which becomes one entry of a file. See docs/internals/history.md.
 /// </summary>
+/// <remarks>
+/// Each round writes one file. A round is an iterator that does a little work in each turn, so it never blocks the state loop. Its steps
+/// are:
+/// <list type="number">
+/// <item>Choose the groups to archive.</item>
+/// <item>Encode the groups that haven't changed since.</item>
+/// <item>Wait while another thread writes the file.</item>
+/// <item>Index the groups that still haven't changed, and evict them from memory.</item>
+/// </list>
+/// </remarks>
 internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rules, HistoryJobs jobs, PackLoads loads)
 {
     public static readonly NodeTimer Timer = new(4, 0, 0);
 
-    // What it costs to look at a workflow, in the bytes by which a step is measured.
+    // The cost of inspecting one workflow, in the bytes by which a step's work is measured.
     private const int LookBytes = 32;
 
-    // A workflow takes about so many times more memory than its pack has bytes.
+    // A workflow takes about this many times more memory than its archive entry has bytes.
     private const int HeldPerPacked = 4;
 
-    // What a small job takes. A tombstone counts as much in a batch, since packing it needs as much memory.
+    // The memory of a small job. A tombstone counts as this much in a batch, because encoding it needs as much memory.
     private const int FamilyBytesMin = 1_500;
 
-    // A round with fewer packs is over before anybody notices it.
+    // A round with fewer entries finishes too quickly to affect other work.
     private const int LargeRoundPacks = 4_096;
 
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
@@ -35,9 +45,13 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     private readonly SealingOptions _options = loads.Options;
     private IEnumerator<Step>? _round;
     private Predicate<WorkflowId> _isInUse = static _ => true;
+
+    // The next round starts once this time has come, or once the memory usage has reached this size.
     private (long UntilTicks, long UntilBytes) _rest;
     private long _spentBytes;
     private int _nextBucket;
+
+    // True if the last round found too little to archive, or couldn't write its file.
     private bool _wasInVain;
     private bool _hasFailed;
 
@@ -57,7 +71,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
     private bool AvoidsFiles => store.History.All.Count == 0 && _options.AvoidsFiles(Shares);
 
-    // Less is not worth a file. The fuller the node is, the less is enough.
+    // The smallest amount of finished workflows that is worth a file. It decreases as the node's memory fills.
     private long LeastBytes
     {
         get
@@ -68,12 +82,15 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         }
     }
 
-    // A start needs memory for all that was sealed since the last checkpoint, and one with a long index takes a while.
+    // A restart needs memory for everything that was archived since the last checkpoint, and a checkpoint with a large index takes a while.
     private bool WaitsForCheckpoint => store.History.IsCheckpointUnderWay && store.History.FreedBytes >= Shares.OfReplay;
 
+    // How long a workflow stays in memory after it has finished.
     private TimeSpan Quiet => store.Commons.Pressure >= MemoryPressure.Moderate ? _options.Quiet / 10 : _options.Quiet;
 
-    /// <summary>Time has passed, or memory has filled: begins a round if one may be worth it.</summary>
+    /// <summary>
+    /// Starts a round if one may be worthwhile, and publishes the archiver's status. Called periodically, and when memory fills.
+    /// </summary>
     public void Tend()
     {
         if (call.Settings.Sealing is null) return;
@@ -90,6 +107,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         store.History.CanSeal = !AvoidsFiles && !_hasFailed;
     }
 
+    /// <summary>Runs the next step of the current round.</summary>
     public void OnTimer()
     {
         (_spentBytes, _isInUse) = (0, loads.FindInUse());
@@ -123,6 +141,8 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
             table = written;
             GoOnSoon();
         });
+
+        // The iterator would otherwise keep the content alive until the round ends.
         content = null;
         yield return Step.WaitsForDisk;
         _hasFailed = table is null;
@@ -139,11 +159,12 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         if (packed.Count >= LargeRoundPacks && store.Commons.Pressure < MemoryPressure.Moderate) Pace(packed.Count, heldBefore);
     }
 
-    // Several files in a row would take half of the state thread for long. So the next waits until new work has nearly replaced this one.
+    // Several files in a row would occupy half of the state thread for a long time. So the next round waits until new work has nearly
+    // replaced what this round archived.
     private void Pace(int packs, long heldBefore) =>
         _rest = (call.Now.After(packs * RestPerPack), Math.Min(heldBefore - (BatchBytes / 16), Shares.StartOf(MemoryPressure.Moderate)));
 
-    // Chooses nothing where too little has ended.
+    // Adds the groups for the next file to the list. Leaves the list empty if too few workflows have finished.
     private IEnumerable<Step> Choose(List<FamilyMark> chosen)
     {
         var (bytes, batchBytes, looks, least, first) = (0L, 0L, 0L, LeastBytes, _nextBucket);
@@ -167,7 +188,8 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
             if (Spends((long)count * LookBytes)) yield return Step.GoesOn;
         }
 
-        // Reusing a key overwrites its record, and that has the record's whole file rewritten. So records get files of their own.
+        // Reusing a job key overwrites its `KeyRecord`, which causes the record's whole file to be rewritten. So key records get their own
+        // files.
         if (records.Count > 0 && (2 * recordBytes >= bytes || chosen.Count == 0))
         {
             chosen.Clear();
@@ -182,7 +204,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         }
 
         chosen.Clear();
-        // Those that have only just ended will make room in a moment: the node is busy, not full.
+        // Workflows that have only just finished will free memory in a moment. If there are enough of them, the node is busy, not full.
         Rest(RestMin + (looks * RestPerLook), wasInVain: endedBytes == 0 || endedBytes < least);
     }
 
@@ -194,7 +216,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         }
     }
 
-    // Gives the size of the packs.
+    // Returns the size of the encoded entries.
     private long PackBucket(IGrouping<Bucket, FamilyMark> chosen, FileContent content, List<PackedFamily> packed)
     {
         var (families, size) = (FamiliesOf(chosen.Key), 0L);
@@ -221,7 +243,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         Rest(TimeSpan.Zero, wasInVain: false);
     }
 
-    // Gives the memory that is freed, now or once it is no longer lent.
+    // Returns the memory that is freed, either now or once a backup or checkpoint unpins it.
     private long IndexBucket(IGrouping<Bucket, PackedFamily> packed, HistoryFile file)
     {
         var (bucket, families, before) = (packed.Key, FamiliesOf(packed.Key), HeldBytes - store.History.ReadBytes);
@@ -230,7 +252,8 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         return before - (HeldBytes - store.History.ReadBytes);
     }
 
-    // Those that may still leave; none where the bucket was dropped meanwhile.
+    // Returns the groups that can be archived, however recently they finished. There are none if the bucket has been dropped in the
+    // meantime.
     private Dictionary<ulong, Family> FamiliesOf(Bucket bucket) =>
         store.Find(bucket.Number) == bucket ? rules.FamiliesOf(bucket, TimeSpan.Zero, _isInUse) : [];
 

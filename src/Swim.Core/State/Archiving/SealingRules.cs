@@ -12,10 +12,16 @@ using Swim.Core.Schedules;
 
 namespace Swim.Core.Sealing;
 
-/// <summary>Says what may leave the memory: what has ended, and has nothing left for a planner to do.</summary>
+/// <summary>
+/// Decides which workflows and tombstones can move from memory to a history file. A workflow can be archived once it has finished, isn't in
+/// use, and has no work left for its planner. See docs/internals/history.md.
+/// </summary>
 internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationAcks acks, DuePlans due)
 {
-    /// <summary>The families of a bucket that have ended at least so long ago, by their first places.</summary>
+    /// <summary>
+    /// Returns a bucket's archivable groups that finished at least <paramref name="quiet"/> ago, keyed by their lowest placement hash. If
+    /// the planner on this node must first reevaluate a workflow, the bucket is queued for planning.
+    /// </summary>
     public Dictionary<ulong, Family> FamiliesOf(Bucket bucket, TimeSpan quiet, Predicate<WorkflowId> isInUse)
     {
         var endedByMs = call.Now.WallMs - (long)quiet.TotalMilliseconds;
@@ -29,7 +35,8 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
             if (!IsOver(cells, bucket, HasEndedAhead(cells) ? long.MaxValue : endedByMs) || isInUse(cells.Id) || !IsSeen(cells, bucket)) return false;
             if (EarlierChildren.Has(call, cells)) return false;
             if (!runs.MayHaveWork(DerivedRun.Of(cells)) || (!DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells))) return true;
-            // Only its planner can settle that, and does so as soon as it has the cells.
+            // Only the planner can do the remaining work, and it does so as soon as it has the cells. So another owner can archive the
+            // workflow from then on.
             var planner = call.Placement.PlannerOf(cells.Bucket, cells.Level);
             isToPlan |= planner == call.Self;
             return planner != call.Self && acks.IsReplicatedTo(planner, cells.Bucket, cells.Version);
@@ -39,31 +46,34 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
             && IsSeen(tombstone.Dot, bucket) && !CancelMark.StaysInMemory(tombstone) && !ScheduleClock.Has(tombstone.Key.Workflow);
     }
 
-    /// <summary>True where the workflow's own cells let it go, and it has ended by that time.</summary>
+    /// <summary>
+    /// Returns true if the workflow finished by the given time, and nothing in its own cells requires it to stay in memory.
+    /// </summary>
     public static bool IsOver(WorkflowCells cells, Bucket bucket, long byMs) => HasEnded(cells, byMs) && HasAncestors(cells, bucket);
 
-    // Stamps that a wrong clock has left in the future must not keep the memory full until then.
+    // Timestamps that a wrong clock has left in the future must not keep the memory full until that time.
     private bool HasEndedAhead(WorkflowCells cells) => !ScheduleClock.Has(cells.Id) && !cells.IsSetAside
         && DerivedRun.Of(cells).Summary?.FinishedMs > call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
-    // A failed undo is a debt, which is never deleted and which every overview counts.
-    // Stray effects and forks stay too, since no search for errors reads the successes in history files.
+    // A workflow with a failed compensation stays in memory, because it is never deleted and every overview counts it. Workflows with stray
+    // effects or forks stay too, because a search for errors skips the successful workflows in history files.
     private static bool HasEnded(WorkflowCells cells, long byMs) => !ScheduleClock.Has(cells.Id) && !cells.IsSetAside
         && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= byMs
         && run.Facts?.Rollback is not { Failed: > 0 } && !run.HasStrayEffects && !run.IsHaltedByFork;
 
-    // Otherwise its parent could come later, and would not find it.
+    // If a child were archived without its parent, the parent could arrive later and wouldn't find the child.
     private static bool HasAncestors(WorkflowCells cells, Bucket bucket) =>
         cells.Lineage is not { } lineage || (bucket.Find(lineage.Parent) is not null && bucket.Find(lineage.Root) is not null);
 
-    // So the highest sealed write of each writer tells whether another node has them all. What the sender of pages has seen without a
-    // gap, every owner will see so.
+    // Only writes with no gap before them are archived, so that each writer's highest archived write tells whether another node has them
+    // all. While the bucket is being copied, the sender's causal context also counts, because every owner will eventually have seen the
+    // same writes.
     private static bool IsSeen(WorkflowCells cells, Bucket bucket) => cells.IsSeenBy(bucket.Context)
         || (bucket.Copying is { } copying && !copying.MayGrow(cells.Id) && cells.IsSeenBy(copying.Theirs) && HasChildren(cells, bucket));
 
     private static bool IsSeen(Dot write, Bucket bucket) =>
         write.Seq <= bucket.Context.SeenUpTo(write.Writer) || write.Seq <= bucket.Copying?.Theirs.SeenUpTo(write.Writer);
 
-    // A child on a later page would have to wait for the pack, and one page may have children of many trees.
+    // A child on a later page of the copy would have to wait for its tree to be loaded, and one page can have children of many trees.
     private static bool HasChildren(WorkflowCells cells, Bucket bucket) => cells.ChildIds().All(child => bucket.Find(child) is not null);
 }

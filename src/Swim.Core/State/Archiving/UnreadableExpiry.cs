@@ -6,24 +6,26 @@ using Swim.Core.Replication.Collection;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Drops the packs that their only owner cannot read, at the time when their tombstones would have been dropped. The collector cannot do
-/// that, since it needs their cells. All unreadable packs of a bucket go together, because the sums of a single one are not known.
+/// Drops the archive entries (archived workflow trees) that their only owner can't read, at the time when their tombstones would have been
+/// dropped. The garbage collector can't do that, because it needs their cells. All unreadable entries of a bucket are dropped together,
+/// because the totals of a single unreadable entry aren't known.
 /// </summary>
 internal sealed class UnreadableExpiry(ReplicaCall call, CellStore store, Replicator replicator)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
-    // A bucket is read again when the horizon has passed this time.
+    // Each bucket is recounted again once the horizon has passed this Unix time.
     private readonly Dictionary<int, long> _recountMs = [];
     private readonly HashSet<HistoryFile> _told = [];
     private long _lookTicks;
     private bool _isBusy;
 
+    // The time up to which this node has received every member's writes. Only older data can be deleted.
     private Horizon Horizon => replicator.Collector.Horizon;
 
     private bool MayWork => replicator.Readiness.IsReady && !call.IsDiskFull && !store.System.Pause.IsOn;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Starts recounting the next bucket that has unreadable entries and is due.</summary>
     public void Tend()
     {
         if (_isBusy || call.Now.Ticks < _lookTicks || store.History.SuspectedBuckets.Count == 0 || !MayWork) return;
@@ -60,12 +62,14 @@ internal sealed class UnreadableExpiry(ReplicaCall call, CellStore store, Replic
     {
         var unreadable = found.Counted.Unreadable;
         if (unreadable.Count == 0) Clear(bucket.Number);
+
+        // A loaded entry isn't lost, so it is unarchived before the bucket is recounted again.
         else if (unreadable.Any(bucket.IsLoaded)) bucket.Thaw(unreadable.Contains);
         else if (found.ExpiryMs < Horizon.Value.PhysicalMs) Drop(bucket, found.Counted);
         else Keep(bucket, found);
     }
 
-    // The failure may pass, so the bucket is read again as often as a file is checked.
+    // The failure may be transient, so the bucket is read again at least once per scrub period.
     private void Keep(Bucket bucket, FoundExpiry found)
     {
         var horizonMs = Horizon.Value.PhysicalMs;
@@ -79,7 +83,7 @@ internal sealed class UnreadableExpiry(ReplicaCall call, CellStore store, Replic
         }
     }
 
-    // The low-water mark rises as it does with a tombstone, so that no old copy of these workflows is accepted again.
+    // The low-water mark rises as it does when a tombstone is dropped, so that no old copy of these workflows is accepted again.
     private void Drop(Bucket bucket, Counted counted)
     {
         var workflows = bucket.Sealed!.Sums.Workflows - counted.Sums.Workflows;

@@ -8,19 +8,20 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Takes the packs that cannot be read out of the index of a stopped node, which must be their only owner. Their writes still count as
-/// seen, as those of a deleted workflow do. After a crash on the way the directory is as it was, or done with some files left over.
+/// Implements <c>swim log drop-unreadable</c>, which removes unreadable archive entries (archived workflow trees) from the index of a
+/// stopped node. The node must be their only owner. Their writes stay in the causal context, as those of a deleted workflow do. After a
+/// crash, the directory is either unchanged, or updated with some obsolete files left over.
 /// </summary>
 internal static class UnreadableRemoval
 {
     private const long IndexBytes = 16 << 20;
 
-    /// <summary>Gives how many workflows were given up, children included.</summary>
-    /// <param name="disk">The directory.</param>
-    /// <param name="owner">Its node.</param>
-    /// <param name="memoryBytes">What that node may use.</param>
+    /// <summary>Removes the entries, and returns the number of workflows that were dropped, including children.</summary>
+    /// <param name="disk">The node's data directory.</param>
+    /// <param name="owner">The node's ID.</param>
+    /// <param name="memoryBytes">The memory that the node may use.</param>
     /// <exception cref="CorruptLogException">The log or the checkpoint is damaged. Nothing was changed.</exception>
-    /// <exception cref="DiskException">The medium is full or has failed.</exception>
+    /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public static long Run(IDisk disk, NodeId owner, long memoryBytes)
     {
         var store = new CellStore(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, memoryBytes, new IndexLimits(IndexBytes)));

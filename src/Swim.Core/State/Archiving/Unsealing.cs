@@ -8,20 +8,21 @@ using Swim.Core.Storage;
 namespace Swim.Core.Sealing;
 
 /// <summary>
-/// Puts the history of a stopped node back into its checkpoint, which release 0.3 can then read. It needs the memory that such a node does.
-/// After a crash on the way the directory is as it was, or converted with some files left over.
+/// Implements <c>swim log unseal</c>, which moves a stopped node's archived workflows from history files back into its checkpoint, so that
+/// release 0.3 can read the directory. It needs as much memory as a node of that release would. After a crash, the directory is either
+/// unchanged, or converted with some obsolete files left over.
 /// </summary>
 public static class Unsealing
 {
     /// <summary>
-    /// Gives how many workflows were sealed. Throws <see cref="CorruptLogException"/> where anything is damaged, and then converts nothing,
-    /// and <see cref="DiskException"/>.
+    /// Converts the directory, and returns the number of workflows that were archived. Throws <see cref="CorruptLogException"/> without
+    /// converting anything if any data is damaged, and <see cref="DiskException"/> if the disk fails.
     /// </summary>
     public static long Run(IDisk disk, NodeId owner) => Run(disk, owner, MemoryShares.Unbounded);
 
     /// <summary>
-    /// The same for a process with so much memory. Throws <see cref="InsufficientMemoryException"/> where the workflows take more, and then
-    /// converts nothing.
+    /// Converts the directory within a memory limit. Throws <see cref="InsufficientMemoryException"/> without converting anything if the
+    /// workflows need more.
     /// </summary>
     internal static long Run(IDisk disk, NodeId owner, long memoryBytes)
     {
@@ -42,10 +43,10 @@ public static class Unsealing
         return workflows;
     }
 
-    /// <summary>Saves all that has changed in a store, at once.</summary>
+    /// <summary>Synchronously writes a checkpoint with all changes in the store. The offline tools share this method.</summary>
     internal static void WriteCheckpoint(CellStore store, CellLog log)
     {
-        // A checkpoint must stand behind a later record than the last one did.
+        // A checkpoint must cover a later record than the previous checkpoint did, so an empty record is appended first.
         var outbox = new Outbox();
         store.AskForCheckpoint();
         store.Commit(outbox);
@@ -57,7 +58,7 @@ public static class Unsealing
         if (step == CheckpointStep.GivenUp) throw new DiskFullException("The disk has no room for a checkpoint with all of the history.");
     }
 
-    // No pack is kept.
+    // Measures all workflows. With a limit of 0, each entry is measured without being kept in memory.
     private static long BytesOfAll(CellStore store, IDisk disk)
     {
         var files = new HistoryDisk(disk, store.Commons.Shares.OfPackCache);

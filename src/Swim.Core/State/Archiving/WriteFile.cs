@@ -10,7 +10,10 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Sealing;
 
-/// <summary>Compresses and writes a history file. It is durable when the job is done, and gone where it has failed.</summary>
+/// <summary>
+/// A background job that compresses and writes a history file, which holds archived workflows. If the job succeeds, the file is durable. If
+/// it fails, the partial file is deleted.
+/// </summary>
 internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<HistoryTable>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;
@@ -35,6 +38,7 @@ internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<His
         }
     }
 
+    // Appends a section's blocks: the list of kinds, the label filter, and the rows.
     private RowSection AddSection(List<byte[]> blocks, List<HistoryRow> rows)
     {
         if (rows.Count == 0) return new RowSection(0, [], default, 0, long.MaxValue, long.MaxValue);
@@ -45,7 +49,7 @@ internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<His
         blocks.Add(HistoryFormat.Compress(CellPayloads.Write((ref writer) => writer.WriteList(kinds, RowCodec.WriteKind)), File));
         blocks.Add(HistoryFormat.Compress(LabelFilter.Of(labels), File));
         var newest = AddRows(blocks, rows, kinds.Index().ToDictionary(static one => one.Item, static one => one.Index));
-        // A child is deleted after its parent, whatever its own times are.
+        // A child is deleted after its parent, regardless of its own times.
         var byRetention = rows.Where(static row => !row.Kind.IsChild).ToLookup(static row => row.RetentionMs != HistoryRow.NoRetention);
         return new RowSection(
             first, newest, rows[^1].Place.Created, rows.Max(static row => row.FinishedMs),
@@ -53,6 +57,7 @@ internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<His
             byRetention[true].Select(static row => row.LastWriteMs + row.RetentionMs).DefaultIfEmpty(long.MaxValue).Min());
     }
 
+    // Appends the blocks of rows, and returns the newest submission time in each block.
     private List<HlcTimestamp> AddRows(List<byte[]> blocks, List<HistoryRow> rows, Dictionary<RunKind, int> kinds)
     {
         var (newest, buffer) = (new List<HlcTimestamp>(), new ArrayBufferWriter<byte>());

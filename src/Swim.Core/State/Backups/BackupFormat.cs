@@ -3,19 +3,21 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Backups;
 
-/// <summary>What the writer and the reader of a backup file share. Format: docs/internals/backups.md.</summary>
+/// <summary>
+/// The constants of the backup file format, which <c>BackupWriter</c> and <c>BackupReader</c> share. See docs/internals/backups.md.
+/// </summary>
 internal static class BackupFormat
 {
-    /// <summary>The version written. A reader refuses higher ones.</summary>
+    /// <summary>The format version that is written. The reader rejects higher versions.</summary>
     public const uint Version = 1;
 
-    /// <summary>Of a block, stored or not: several times what a page or the largest head takes.</summary>
+    /// <summary>The maximum size of a block, compressed or not. It is several times what a page or the largest header takes.</summary>
     public const int BlockBytesMax = 8 << 20;
 
     public static ReadOnlySpan<byte> Magic => "SWIMBKUP"u8;
 }
 
-/// <summary>The number with which the content of a block begins.</summary>
+/// <summary>The kind of a block in a backup file, which is the first field of its content.</summary>
 internal enum BackupBlock : byte
 {
     Head = 1,
@@ -23,16 +25,21 @@ internal enum BackupBlock : byte
     End = 3,
 }
 
-/// <summary>What a backup says of itself.</summary>
-/// <param name="Cluster">The name of the cluster that it was made of.</param>
-/// <param name="BegunMs">When it began, in milliseconds since 1970. It has all that was acknowledged before.</param>
-/// <param name="Members">The members of that cluster, each with its boot counter.</param>
+/// <summary>The header of a backup file.</summary>
+/// <param name="Cluster">The name of the cluster that was backed up.</param>
+/// <param name="BegunMs">
+/// When the backup began, in milliseconds since 1970. The backup contains everything that was acknowledged before then.
+/// </param>
+/// <param name="Members">The cluster's members, each with its epoch (its startup counter).</param>
 public sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(NodeId Id, ulong Epoch)> Members);
 
-/// <summary>Cells of one bucket. <paramref name="IsSealed"/> says that a planner has seen their workflows as they are.</summary>
+/// <summary>
+/// One page of a bucket's cells in a backup file. <paramref name="IsSealed"/> is true if they came from history files, which implies that a
+/// planner has already evaluated their workflows in this state.
+/// </summary>
 internal sealed record BackupCells(DeltaFrame Frame, bool IsSealed);
 
-/// <summary>A backup cannot be restored. The message says why, as a whole sentence.</summary>
+/// <summary>Thrown when a backup can't be restored. The message is a complete sentence that explains why.</summary>
 public sealed class BackupException(string message) : Exception(message)
 {
     internal bool NeedsMoreMemory { get; init; }

@@ -7,10 +7,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Backups;
 
-/// <summary>Names a page of a snapshot that one owner has taken of a bucket.</summary>
-/// <param name="Owner">Who keeps the snapshot.</param>
-/// <param name="Snapshot">That owner's number for it.</param>
-/// <param name="Number">Of the page, from 0.</param>
+/// <summary>Identifies one page of a snapshot that an owner has taken of a bucket for a backup.</summary>
+/// <param name="Owner">The node that keeps the snapshot.</param>
+/// <param name="Snapshot">That node's ID for the snapshot.</param>
+/// <param name="Number">The page's number, starting at 0.</param>
 internal readonly record struct PagePlace(NodeId Owner, long Snapshot, int Number)
 {
     public const int Fields = 3;
@@ -26,10 +26,14 @@ internal readonly record struct PagePlace(NodeId Owner, long Snapshot, int Numbe
     }
 }
 
-/// <summary>Asks for a page of a bucket. An owner that does not have the snapshot takes a new one, and gives its first page.</summary>
-/// <param name="Number">Of the bucket.</param>
-/// <param name="SinceMs">Zero for all cells; else only the submissions and events from that time on.</param>
-/// <param name="Place">The default for the first page.</param>
+/// <summary>
+/// Requests a page of a bucket for a backup. If the owner doesn't have the snapshot, it takes a new one and returns its first page.
+/// </summary>
+/// <param name="Number">The bucket's number.</param>
+/// <param name="SinceMs">
+/// Zero to request all cells. In the backup's second pass, it requests only the submissions and signals from that time on.
+/// </param>
+/// <param name="Place">The requested page, or the default value for the first page.</param>
 internal sealed record BackupCommand(int Number, long SinceMs, PagePlace Place = default) : BucketCommand
 {
     public static WireForm<BackupCommand> Form => CommandForm.Of<BackupCommand>(
@@ -47,7 +51,7 @@ internal sealed record BackupCommand(int Number, long SinceMs, PagePlace Place =
             static (ref to, command) => to.Write(command.SkipsUnreadable),
             static (ref from, command) => command with { SkipsUnreadable = from.ReadBoolean() });
 
-    /// <summary>True where packs that no running owner can read are to be left out.</summary>
+    /// <summary>True if archive entries that no running owner can read should be left out instead of failing the backup.</summary>
     public bool SkipsUnreadable { get; init; }
 
     internal override bool IsRead => true;
@@ -61,11 +65,11 @@ internal sealed record BackupCommand(int Number, long SinceMs, PagePlace Place =
     internal override TimeSpan OwnTime => OwnerChecks.Patience;
 }
 
-/// <summary>Some cells of a bucket.</summary>
-/// <param name="Place">Which page this is.</param>
-/// <param name="Frame">The cells, in no order.</param>
-/// <param name="IsSealed">True where they come from history files.</param>
-/// <param name="IsLast">True where the snapshot has no more.</param>
+/// <summary>The reply to a <c>BackupCommand</c>, with one page of a bucket's cells.</summary>
+/// <param name="Place">Identifies this page.</param>
+/// <param name="Frame">The cells, in no particular order.</param>
+/// <param name="IsSealed">True if the cells come from history files.</param>
+/// <param name="IsLast">True if this is the snapshot's last page.</param>
 internal sealed record BackupPage(PagePlace Place, DeltaFrame Frame, bool IsSealed, bool IsLast) : Reply
 {
     public static WireForm<BackupPage> Form => new WireForm<BackupPage>(
@@ -84,11 +88,13 @@ internal sealed record BackupPage(PagePlace Place, DeltaFrame Frame, bool IsSeal
             static (ref to, page) => to.Write(page.LeftOut),
             static (ref from, page) => page with { LeftOut = from.ReadIndex() });
 
-    /// <summary>On the last page of the first pass: how many unreadable workflows the snapshot has left out.</summary>
+    /// <summary>On the last page of the first pass, the number of unreadable workflows that the snapshot has left out.</summary>
     public int LeftOut { get; init; }
 }
 
-/// <summary>Asks which writes of a bucket the receiver has.</summary>
+/// <summary>
+/// Asks another member which writes of a bucket it has, so that the sender can verify that its own replica is complete before a backup.
+/// </summary>
 internal sealed record WritesAsk(long Request, int Bucket) : PeerMessage
 {
     public static WireForm<WritesAsk> Form => new(
@@ -101,11 +107,13 @@ internal sealed record WritesAsk(long Request, int Bucket) : PeerMessage
         static (ref from) => new(from.ReadInt64(), Buckets.Read(ref from)));
 }
 
-/// <summary>The answer.</summary>
-/// <param name="Request">The asker's number.</param>
-/// <param name="Seen">The sender's context, without the writers that none of its cells names.</param>
-/// <param name="IsComplete">False while the sender is still copying the bucket.</param>
-/// <param name="HasCopiedFromAll">True once the sender has copied from each other owner of the bucket since its start.</param>
+/// <summary>The response to a <c>WritesAsk</c>.</summary>
+/// <param name="Request">The ID of the request.</param>
+/// <param name="Seen">
+/// The responder's causal context (the writes that it has seen), without the writers that none of its cells refers to.
+/// </param>
+/// <param name="IsComplete">False while the responder is still copying the bucket.</param>
+/// <param name="HasCopiedFromAll">True once the responder has copied the bucket from every other owner since it started.</param>
 internal sealed record WritesTell(long Request, DotContext Seen, bool IsComplete, bool HasCopiedFromAll) : PeerMessage
 {
     public static WireForm<WritesTell> Form => new(

@@ -10,12 +10,12 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Reads a backup file from its beginning to its end, one block at a time. Whatever is wrong with it is a <see cref="BackupException"/>.
-/// Format: docs/internals/backups.md.
+/// Reads and verifies a backup file, one block at a time. Every problem with the file's content is reported as a
+/// <see cref="BackupException"/>. For the format, see docs/internals/backups.md.
 /// </summary>
 internal sealed class BackupReader
 {
-    // The last moment that a date can show.
+    // The latest Unix time that `DateTimeOffset` can represent.
     private const long TimeMaxMs = 253_402_300_799_999;
 
     private readonly Stream _file;
@@ -34,13 +34,15 @@ internal sealed class BackupReader
 
     public BackupHead Head { get; }
 
-    /// <summary>How many bytes were read.</summary>
+    /// <summary>The number of bytes read so far.</summary>
     public long Offset { get; private set; }
 
-    /// <summary>When the backup ended; zero until the end was read.</summary>
+    /// <summary>When the backup finished. It is zero until the last block has been read.</summary>
     public long EndedMs { get; private set; }
 
-    /// <summary>The next cells, all of them well-formed. Null at the end, when the whole file has proved to be as it was written.</summary>
+    /// <summary>
+    /// Returns the next page of cells, all of which are well-formed. Returns null at the end, after verifying the hash of the whole file.
+    /// </summary>
     public BackupCells? Next()
     {
         var cells = ReadBlock((ref from, kind, hashBefore) => kind switch
@@ -55,8 +57,8 @@ internal sealed class BackupReader
     }
 
     /// <summary>
-    /// Verifies the whole file, and then returns its pages by ascending <paramref name="rank"/>, or in file order if it can't seek.
-    /// The progress of the two passes adds up to the file's size.
+    /// Verifies the whole file, and then returns its pages in ascending order of <paramref name="rank"/>. If the stream can't seek, the
+    /// pages are returned in file order during the verification. The progress of the two passes adds up to the file's size.
     /// </summary>
     public IEnumerable<BackupCells> ReadSorted<T>(Func<BackupCells, T> rank, Action<long> onProgress)
     {
@@ -118,6 +120,8 @@ internal sealed class BackupReader
         (_blockOffset, var hashBefore) = (Offset, _hash.GetCurrentHash());
         var length = ReadNumber();
         if (length > BackupFormat.BlockBytesMax) throw Damaged();
+
+        // A block's index seeds its checksum, which detects missing, repeated and reordered blocks.
         var content = HistoryFormat.Decompress(Read((int)length), _blocks++, BackupFormat.BlockBytesMax) ?? throw Damaged();
         try
         {

@@ -8,21 +8,28 @@ using Swim.Core.Schedules;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Makes one backup. It says what to ask the state core, and turns the replies into the bytes of the file; its host asks, and writes.
-/// Design: docs/internals/backups.md.
+/// The state machine of one online backup. It decides which commands to send to the state core, and turns the replies into the bytes of the
+/// backup file. Its host sends the commands and writes the bytes. See docs/internals/backups.md.
 /// </summary>
+/// <remarks>
+/// The first pass reads every bucket page by page. Buckets are read at different moments, so one may show a handler as finished while
+/// another is missing the job that the handler submitted. The second pass therefore adds everything that was submitted since the backup
+/// began.
+/// </remarks>
 public sealed class BackupRun
 {
-    /// <summary>So many buckets are read at once.</summary>
+    /// <summary>The number of buckets that are read at the same time.</summary>
     internal const int Window = 16;
 
     private const int SnapshotsPerBucketMax = 10;
+
+    // One step for each bucket in the first pass, and one for each bucket except the system bucket in the second pass.
     private const int Steps = Buckets.CountOfAll + Buckets.Count;
 
-    // The second pass reads little.
+    // The second pass reads little data.
     private const double ShareOfFirstPass = 0.9;
 
-    // Longer than a node needs to restart, and than the others need to find one dead.
+    // How long a rejected command is retried. It is longer than a node needs to restart, and than the other nodes need to declare it dead.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly BackupWriter _file = new();
@@ -32,50 +39,52 @@ public sealed class BackupRun
     private readonly bool _skipsUnreadable;
     private int _begun;
 
-    /// <summary>Begins the file.</summary>
+    /// <summary>Starts a backup, and writes the file's header.</summary>
     public BackupRun(BackupHead head)
         : this(head, skipsUnreadable: false)
     {
     }
 
-    /// <summary>Begins a file that may lack the ended workflows that no running owner can read.</summary>
+    /// <summary>Starts a backup that can leave out the finished workflows that no running owner can read.</summary>
     internal BackupRun(BackupHead head, bool skipsUnreadable)
     {
         _skipsUnreadable = skipsUnreadable;
-        // No owner writes while its clock is further behind.
+        // The margin covers clock skew. An owner doesn't write while its clock is further behind than this.
         _sinceMs = head.BegunMs - HybridLogicalClock.HoldAheadMs;
         _file.Begin(head);
         BeginMore();
     }
 
-    /// <summary>True once the file has its end, or the backup has a <see cref="Failure"/>.</summary>
+    /// <summary>True once the file is complete, or the backup has a <see cref="Failure"/>.</summary>
     public bool IsOver => Failure is not null || _open.Count == 0;
 
-    /// <summary>Why the file will never be whole; else null.</summary>
+    /// <summary>The reason why the backup has failed, or null.</summary>
     public Refused? Failure { get; private set; }
 
-    /// <summary>From 0 to 1.</summary>
+    /// <summary>The progress, from 0 to 1.</summary>
     public double Progress => _begun - _open.Count is var done && done <= Buckets.CountOfAll
         ? ShareOfFirstPass * done / Buckets.CountOfAll
         : 1 - ((1 - ShareOfFirstPass) * (Steps - done) / Buckets.Count);
 
-    /// <summary>How many workflows the finished buckets had in the first pass, children included.</summary>
+    /// <summary>The number of workflows, including children, in the buckets that the first pass has completed.</summary>
     public long Workflows { get; private set; }
 
-    /// <summary>How many unreadable workflows the finished buckets lack, children included.</summary>
+    /// <summary>The number of unreadable workflows, including children, that were left out of the completed buckets.</summary>
     internal long LeftOut { get; private set; }
 
-    /// <summary>Takes the next command. Each gets one call of <see cref="OnReply"/>, in any order.</summary>
+    /// <summary>
+    /// Gets the next command to send, if there is one. The host must call <see cref="OnReply"/> once for each command, in any order.
+    /// </summary>
     public bool TryTakeAsk([NotNullWhen(true)] out Command? command)
     {
         command = Failure is null && _asks.TryDequeue(out var next) ? next : null;
         return command is not null;
     }
 
-    /// <summary>Takes what was added to the file since the last call.</summary>
+    /// <summary>Returns the bytes that have been added to the file since the last call.</summary>
     public byte[] TakeBytes() => _file.Take();
 
-    /// <summary>The state core has answered.</summary>
+    /// <summary>Processes the state core's reply to a command.</summary>
     public void OnReply(Now now, Command asked, Reply reply)
     {
         if (Failure is not null) return;
@@ -95,7 +104,8 @@ public sealed class BackupRun
         else Failure = refusal;
     }
 
-    // The pages of an earlier snapshot stay in the file: a restore merges them with those of the next.
+    // Page 0 starts a new snapshot, for example on another owner. The pages of an earlier snapshot stay in the file, and a restore merges
+    // both.
     private void OnPage(Now now, BackupCommand command, Reading reading, BackupPage page)
     {
         reading.FailsAtTicks = null;
@@ -116,7 +126,7 @@ public sealed class BackupRun
         if (_open.Count == 0) _file.End(now.WallMs);
     }
 
-    // The second pass must see all that the first has seen the effect of, so it waits for the first to end.
+    // The second pass must see every submission whose effects the first pass has seen, so it starts only after the first pass has finished.
     private void BeginMore()
     {
         while (_begun < Steps && _open.Count < Window && (_begun != Buckets.CountOfAll || _open.Count == 0))
@@ -134,7 +144,7 @@ public sealed class BackupRun
 
         public long Workflows { get; set; }
 
-        /// <summary>Null unless the last answer was a refusal.</summary>
+        /// <summary>When the retries give up. It is null unless the last reply was a rejection.</summary>
         public long? FailsAtTicks { get; set; }
     }
 }

@@ -8,15 +8,18 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Backups;
 
-/// <summary>Gives the buckets that this node owns to a node that makes a backup. Design: docs/internals/backups.md.</summary>
+/// <summary>
+/// Serves the buckets that this node owns to a node that is making a backup. For each bucket, it verifies that the local replica has every
+/// acknowledged write, takes a snapshot, and returns that snapshot page by page. See docs/internals/backups.md.
+/// </summary>
 internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator replicator)
 {
-    // Room for several backups at once.
+    // Allows several backups at the same time.
     private const int SnapshotsMax = 8 * BackupRun.Window;
 
     private const string Unreadable = "HISTORY_UNREADABLE";
 
-    // A slow reader comes back within this time.
+    // An unused snapshot is kept this long, which is enough for a slow reader.
     private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
 
     private static readonly Refused Busy = new(RefusalReason.Unavailable, "BUSY", "This node serves too many backups. Try again later.");
@@ -27,20 +30,23 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
 
     public OwnerChecks Checks { get; } = new(call, store, replicator);
 
-    /// <summary>Gives a refusal, or null: then the answer is sent, now or later.</summary>
+    /// <summary>
+    /// Handles a request for a page. Returns a rejection or a repeated page, or null if the reply is sent to the caller separately, now or
+    /// later.
+    /// </summary>
     public Reply? Serve(Origin asker, BackupCommand command)
     {
         if (call.IsDiskFull) return DiskFull.CannotSay;
         if (Find(command) is not { } served) return Begin(asker, command);
         served.UntilTicks = call.Now.After(Life);
         served.Asker = asker;
-        // The same page is asked for again where an answer was lost or late.
+        // The same page is requested again if a reply was lost or late.
         if (command.Place == served.Place) return served.Reply;
         GoOn(served, command.Place);
         return null;
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Drops the snapshots that have expired.</summary>
     public void Tend()
     {
         if (_served.Count == 0) return;
@@ -70,7 +76,7 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
     private Refused? Begin(Origin asker, BackupCommand command)
     {
         if (NeededLevel.WhyNot(call, LanguageLevel.OfBackups) is { } tooOld) return tooOld;
-        // A stand-in goes on only to say which owners are missing.
+        // A stand-in for absent owners continues only so that the check can report which owners are missing.
         if (!call.Placement.Map.IsHomeOwner(command.Number, call.Self) && !call.Placement.IsOrphan(command.Number)) return OwnerRefusals.NotOwner;
         if (Checks.Count >= SnapshotsMax) return Busy;
         Checks.Begin(command.Number, refusal =>
@@ -110,7 +116,7 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
         });
     }
 
-    // A full node may never have room for its largest pack.
+    // A full node may never have enough free memory for its largest archive entry, so that entry is read in slices.
     private void AfterWait(Served served, PacksRead? read)
     {
         if (read is { LacksRoom: true }) ReadSlice(served);
@@ -141,7 +147,7 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
             replicator.Jobs.OnDamaged(address.File);
         }
 
-        // A file that has died since the snapshot is no fault: the next try takes another one.
+        // A file that has become obsolete since the snapshot isn't damaged. The snapshot is dropped, so that the retry takes a new one.
         if (damaged.Count == 0) Drop(served.Place.Snapshot);
         Answer(served, damaged.Count == 0 ? OwnerRefusals.NotYet : CannotRead(served.Command.Number, damaged[0].File.Name));
     }
@@ -157,27 +163,29 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
         served.Asker.Answer(call, reply);
     }
 
-    // Another owner that is up may have them, and a pack that has died has moved to another file.
+    // Unreadable entries can't be skipped if another owner is up and may have them, or if an entry is no longer live and has only moved to
+    // another file.
     private bool MayLeaveOut(BackupCommand command, List<PackAddress> unreadable) => unreadable.Count == 0
         || (command.SkipsUnreadable && unreadable.TrueForAll(static address => address.IsAlive)
             && call.Placement.Map.HomeOwners(command.Number).ToArray().All(owner => owner == call.Self || call.Placement.IsDown(owner)));
 
-    // The asker tries the next owner only after Unavailable.
+    // The caller tries the next owner only if the reason is `Unavailable`.
     private Refused CannotRead(int bucket, string file) => new(
         call.Placement.Map.HomeOwners(bucket).Length > 1 ? RefusalReason.Unavailable : RefusalReason.FailedPrecondition, Unreadable,
         $"{call.Placement.NameOf(call.Self)} cannot read its history file {file}, so a backup would lack workflows. "
         + "'swim backup --skip-unreadable' leaves them out. Or wait until they expire, or stop that node and run 'swim log drop-unreadable'.");
 
+    // The state of one snapshot that is being served.
     private sealed record Served(BackupCommand Command, BucketSnapshot Snapshot, List<WorkflowCells> Loan)
     {
         public Origin Asker { get; set; }
 
         public long UntilTicks { get; set; }
 
-        /// <summary>The page that was asked for last.</summary>
+        /// <summary>The page that was requested last.</summary>
         public PagePlace Place { get; set; }
 
-        /// <summary>Null while that page is being read.</summary>
+        /// <summary>The reply for that page, or null while the page is being read.</summary>
         public Reply? Reply { get; set; }
     }
 }

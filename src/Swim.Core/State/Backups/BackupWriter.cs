@@ -8,7 +8,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Backups;
 
-/// <summary>Makes the bytes of a backup file, piece by piece. Format: docs/internals/backups.md.</summary>
+/// <summary>
+/// Produces the bytes of a backup file incrementally: a header block, blocks of cells, and a final block with the hash of everything before
+/// it. The caller collects the bytes with <c>TakeBytes</c>. For the format, see docs/internals/backups.md.
+/// </summary>
 internal sealed class BackupWriter
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();
@@ -44,7 +47,7 @@ internal sealed class BackupWriter
         to.Write(_hash.GetCurrentHash());
     });
 
-    /// <summary>The bytes since the last call.</summary>
+    /// <summary>Returns the bytes that have been produced since the last call.</summary>
     public byte[] Take()
     {
         var bytes = _bytes.WrittenSpan.ToArray();
@@ -60,6 +63,8 @@ internal sealed class BackupWriter
         writer.Write((byte)kind);
         write(ref writer);
         writer.Flush();
+
+        // A block's index seeds its checksum, so that the reader detects missing, repeated and reordered blocks.
         var block = HistoryFormat.Compress(_content.WrittenSpan, _blocks++);
         WriteNumber((uint)block.Length);
         Write(block);

@@ -5,23 +5,29 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// A bucket as it was at one moment, given out in pages: first the cells that were in memory, then the packs. Neither a cell nor a history
-/// file ever changes, so it is enough to note them.
+/// A point-in-time snapshot of a bucket for a backup. It is returned in pages: first the cells that were in memory, and then the archive
+/// entries (archived workflow trees). Cells and history files are immutable, so the snapshot only needs to keep references to them.
 /// </summary>
 internal sealed class BucketSnapshot
 {
-    // Packs that one job looks at, so that other reads get their turn.
+    // Limits the entries in one job, so that other reads aren't delayed.
     private const int PacksAtOnce = 1_024;
 
     private readonly int _bucket;
     private readonly long _sinceMs;
+
+    // The cells that are ready to be returned.
     private readonly Queue<CompactCells> _lists = [];
     private readonly Queue<PackAddress> _packs;
     private bool _isAtPacks;
     private int _nextCell;
+
+    // The number of cells already read from an entry that is being read in slices, or 0.
     private int _slicedCells;
 
-    /// <summary>Of all cells, or of the <see cref="LateCells"/> where <paramref name="sinceMs"/> is not zero.</summary>
+    /// <summary>
+    /// Takes a snapshot of all cells, or only of those that <see cref="LateCells"/> selects if <paramref name="sinceMs"/> isn't zero.
+    /// </summary>
     public BucketSnapshot(int number, Bucket? bucket, long sinceMs)
     {
         (_bucket, _sinceMs) = (number, sinceMs);
@@ -31,21 +37,24 @@ internal sealed class BucketSnapshot
         UnreadWorkflows = bucket?.Sealed?.Sums.Workflows ?? 0;
     }
 
-    /// <summary>True where the next page needs <see cref="NextRead"/> first.</summary>
+    /// <summary>True if archive entries must be read with <see cref="NextRead"/> before the next page.</summary>
     public bool MustRead => _lists.Count == 0 && _packs.Count > 0;
 
-    /// <summary>True until it has given out all cells that were in memory.</summary>
+    /// <summary>True until all cells that were in memory have been returned. Until then, the snapshot keeps their payloads alive.</summary>
     public bool SharesPayloads => !_isAtPacks && _lists.Count > 0;
 
-    /// <summary>The memory of the packs that it has read and not given out yet.</summary>
+    /// <summary>The memory of the archive entries that have been read but not yet returned.</summary>
     public long HeldBytes { get; private set; }
 
     public ReadPacks NextRead(int bytes) => new([.. _packs.Take(PacksAtOnce)], bytes);
 
-    /// <summary>The sealed workflows that were not read so far. After the last page of all cells, those that it has left out.</summary>
+    /// <summary>
+    /// The number of archived workflows that haven't been read yet. After the last page of a full snapshot, it is the number that were left
+    /// out.
+    /// </summary>
     public int UnreadWorkflows { get; private set; }
 
-    /// <summary>The unreadable packs of the job are left out.</summary>
+    /// <summary>Queues the cells that a read job has returned. The job's unreadable entries are left out.</summary>
     public void OnRead(PacksRead read)
     {
         read.Unreadable.ForEach(_ => _packs.Dequeue());
@@ -63,6 +72,7 @@ internal sealed class BucketSnapshot
 
     public ReadPackSlice NextSlice(long bytes) => new(_packs.Peek(), _slicedCells, bytes, _sinceMs);
 
+    /// <summary>Queues the next slice of an entry that is too large to read at once. An empty slice ends the entry.</summary>
     public void OnSlice(List<Cell> cells)
     {
         _isAtPacks = true;
@@ -78,7 +88,7 @@ internal sealed class BucketSnapshot
         var cells = new List<Cell>();
         for (var bytes = 0; bytes < DeltaFrame.CellsBytesMax && _lists.Count > 0; bytes += DeltaFrame.BytesOf(cells[^1])) cells.Add(TakeCell());
         if (_lists.Count == 0) HeldBytes = 0;
-        // A submission without what has come of it is no ended workflow, wherever it was read.
+        // The second pass copies submissions without their results, so its cells never count as archived, wherever they were read from.
         var isSealed = _isAtPacks && _sinceMs == 0;
         return new BackupPage(place, DeltaFrame.Repair(_bucket, cells, null), isSealed, IsLast: _lists.Count == 0 && _packs.Count == 0);
     }

@@ -1,16 +1,20 @@
 namespace Swim.Core.Backups;
 
-/// <summary>A backup file that was read to its end, and is whole.</summary>
-/// <param name="Head">What it says of itself.</param>
-/// <param name="LatestMs">The latest time in it: its end, or a timestamp of a node whose clock was ahead.</param>
-/// <param name="Bytes">Its size.</param>
+/// <summary>Describes a backup file that has been read to its end and found intact.</summary>
+/// <param name="Head">The file's header.</param>
+/// <param name="LatestMs">
+/// The latest time in the file. That is when the backup finished, or the timestamp of a node whose clock was ahead.
+/// </param>
+/// <param name="Bytes">The file's size.</param>
 public sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
 {
-    /// <summary>When it ended, by the clock of the node that made it.</summary>
+    /// <summary>When the backup finished, by the clock of the node that made it.</summary>
     internal long EndedMs { get; init; } = LatestMs;
 
-    /// <summary>Reads all of <paramref name="file"/>, and tells <paramref name="onProgress"/> how many bytes were read.</summary>
-    /// <exception cref="BackupException">It is damaged, cut short, or not a backup that this version can restore.</exception>
+    /// <summary>
+    /// Reads and verifies all of <paramref name="file"/>, and reports the number of bytes read to <paramref name="onProgress"/>.
+    /// </summary>
+    /// <exception cref="BackupException">The file is damaged, truncated, or not a backup that this version can restore.</exception>
     public static CheckedBackup Of(Stream file, Action<long> onProgress)
     {
         var (reader, latestMs) = (new BackupReader(file), 0L);

@@ -5,20 +5,26 @@ using Swim.Core.Schedules;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Chooses what the second pass of a backup adds: submissions, saved schedules and events, and nothing that has come of them. A later
-/// result could again stand for a job that the backup lacks.
+/// Selects the cells that the second pass of a backup adds: the submissions, saved schedules and signals that were written since the backup
+/// began. Their results are left out, because a result could show a handler as finished while the backup is missing a job that the handler
+/// submitted.
 /// </summary>
 internal static class LateCells
 {
-    /// <summary>True where a file may have some. A workflow ends after its submission and its events.</summary>
+    /// <summary>
+    /// Returns true if a history file may contain such cells. Its finish times suffice, because a workflow finishes after its submission
+    /// and its signals.
+    /// </summary>
     public static bool MayBeIn(HistoryFile file, long sinceMs) => file.Table is not { } table
         || table.Sections[(int)SectionKind.Succeeded].LastEndMs >= sinceMs || table.Sections[(int)SectionKind.Unsuccessful].LastEndMs >= sinceMs;
 
-    /// <summary>Of the cells of whole workflows.</summary>
+    /// <summary>Filters a sequence that is sorted by key and contains whole workflows.</summary>
     public static IEnumerable<Cell> Of(IEnumerable<Cell> cells, long sinceMs) =>
         ByWorkflow(cells).SelectMany(workflow => OfWorkflow(workflow, sinceMs));
 
-    /// <summary>Returns the keys of the same cells, without keeping a workflow's tasks or values in memory.</summary>
+    /// <summary>
+    /// Returns the keys of the cells that <see cref="Of"/> selects, without keeping a workflow's tasks or values in memory.
+    /// </summary>
     public static HashSet<CellKey> KeysOf(IEnumerable<Cell> cells, long sinceMs)
     {
         var outline = cells.Where(cell => IsOfSubmission(cell) || cell.Key.Kind is CellKind.Chunk or CellKind.Event or CellKind.Lineage)
@@ -29,7 +35,7 @@ internal static class LateCells
     private static bool IsOfSubmission(Cell cell) =>
         cell.Key.Kind is CellKind.Definition or CellKind.Plan or CellKind.RunZone or CellKind.Submitter or CellKind.Trace;
 
-    // Cells ascend by key, so only one workflow is in memory at a time.
+    // The cells are sorted by key, so only one workflow is in memory at a time.
     private static IEnumerable<List<Cell>> ByWorkflow(IEnumerable<Cell> cells)
     {
         var workflow = new List<Cell>();

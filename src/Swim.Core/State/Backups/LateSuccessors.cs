@@ -5,16 +5,17 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Removes the waiting successors that a restored chain hasn't linked to, which a backup's second pass copies. The chain continues from an
-/// earlier run and writes its own successors, so these would fork it or never start. Their signals move to that earlier run.
-/// Design: docs/internals/backups.md.
+/// Repairs chains of workflow method runs during a restore. In a chain, each run continues as a new run, its successor. The second pass of
+/// a backup can copy waiting successors that the restored chain hasn't linked to. The chain resumes from an earlier run and writes its own
+/// successors, so the copies would fork it or never start. This class removes them, and moves their signals to that earlier run. See
+/// docs/internals/backups.md.
 /// </summary>
 internal static class LateSuccessors
 {
-    /// <summary>Must be called after all of the bucket's pages have been merged.</summary>
+    /// <summary>Removes a bucket's late successors. Call this method only after all of the bucket's pages have been merged.</summary>
     public static void Remove(Bucket bucket)
     {
-        // The second pass copies no release, so only a successor that still waits can be late.
+        // The second pass doesn't copy the cell that releases a successor, so only a successor that is still waiting can be late.
         var chainsWithWaitingRun = bucket.Workflows.Where(IsWaiting).Select(static run => run.FirstRunId).ToHashSet();
         if (chainsWithWaitingRun.Count == 0) return;
         var chains = bucket.Workflows.Where(run => chainsWithWaitingRun.Contains(run.FirstRunId) && run.IsOpen)
@@ -29,14 +30,15 @@ internal static class LateSuccessors
 
     private static bool IsWaiting(WorkflowCells run) => run is { IsSuccessor: true, AwaitsParent: true };
 
-    // If no open run has started, the first pass saw a finished run. Its successor was about to start, or came from a later retry.
+    // Returns the run from which the chain resumes. If no unfinished run has started, the first pass saw a finished run, whose successor
+    // was about to start or came from a later retry.
     private static WorkflowCells? FindCurrent(List<WorkflowCells> openRuns)
     {
         var run = openRuns.FindLast(static run => !IsWaiting(run)) ?? openRuns[0];
         return run.NextRun is { } link ? openRuns.Find(next => next.Id == link.Id) : run;
     }
 
-    // A handover's copy of a signal keeps its key, so it isn't added twice.
+    // A signal that a successor has inherited keeps its subkey, so it isn't added twice.
     private static void MoveSignalsAndRemove(WorkflowCells late, WorkflowCells current)
     {
         var bucket = late.Home!;

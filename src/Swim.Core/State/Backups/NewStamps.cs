@@ -8,24 +8,28 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Moves the stamps that lie in the future to just after now, in their order, and with them the stamps and times inside cells. Tokens
-/// stay: they name attempts, also in hashes and outside the cluster.
+/// Rewrites cells for <c>Restamper</c>, which repairs a node whose clock was wrong. Timestamps that lie in the future move to just after
+/// the current time, and keep their order. The timestamps and times inside payloads move with them. Fencing tokens don't change, because
+/// they identify attempts, also in hashes and outside the cluster.
 /// </summary>
-/// <param name="now">Every later stamp is moved.</param>
-/// <param name="ahead">The later stamps of all cells, ascending, each once.</param>
+/// <param name="now">The correct current time. Every later timestamp is moved.</param>
+/// <param name="ahead">The distinct future timestamps of all cells, in ascending order.</param>
 internal sealed class NewStamps(HlcTimestamp now, List<ulong> ahead)
 {
-    /// <summary>No new stamp is later.</summary>
+    /// <summary>An upper bound of all new timestamps.</summary>
     public HlcTimestamp Latest => new(now.Value + (ulong)ahead.Count + 1);
 
     private long NowMs => now.PhysicalMs;
 
-    /// <summary>The deadlines, still to come, of the waits that have failed in a workflow.</summary>
+    /// <summary>Returns the future deadlines of a workflow's waits that have already failed.</summary>
     public IEnumerable<long> PassedDeadlines(WorkflowCells cells) => cells.OfKind(CellKind.Status)
         .Where(static cell => cell.Status.State == TaskState.Failed)
         .Select(cell => WaitOf(cells, cell)?.DeadlineMs ?? 0).Where(deadlineMs => deadlineMs > NowMs);
 
-    /// <summary>A cell of a workflow. An event from <paramref name="lateFromMs"/> on was too late for a wait, and must stay so.</summary>
+    /// <summary>
+    /// Returns a workflow's cell with new timestamps. A signal that arrived at or after <paramref name="lateFromMs"/> was too late for a
+    /// wait, and must remain so.
+    /// </summary>
     public Cell Of(Cell cell, WorkflowCells cells, long lateFromMs)
     {
         if (cell.Timestamp <= now) return cell;
@@ -63,6 +67,7 @@ internal sealed class NewStamps(HlcTimestamp now, List<ulong> ahead)
 
     private HlcTimestamp Of(HlcTimestamp stamp) => new(Of(stamp.Value));
 
+    // Maps the nth future timestamp to the current time plus n.
     private ulong Of(ulong stamp)
     {
         if (stamp <= now.Value) return stamp;
@@ -85,14 +90,16 @@ internal sealed class NewStamps(HlcTimestamp now, List<ulong> ahead)
             detail = detail with { RetryAtUnixMs = Moved(detail.RetryAtUnixMs, old.Timestamp.PhysicalMs) };
         }
 
-        // The token of a claim is its stamp. Only a status that runs has a field for it.
+        // A claim's token is its timestamp, which is about to change. Only a running status has a field for the token, so the claim becomes
+        // one.
         var status = old.State == TaskState.Claimed
             ? old with { State = TaskState.Running, Detail = detail with { Token = old.Timestamp.Value } }
             : old with { Detail = detail };
         return status == old ? null : CellPayloads.Encode(status);
     }
 
-    // What began in the future begins now. A deadline before its own beginning was set after the clock had been corrected.
+    // Moves a deadline so that a period that began in the future begins now. A deadline that precedes its own start was set after the clock
+    // had been corrected, and stays.
     private long Moved(long deadlineMs, long begunMs) => begunMs > NowMs && deadlineMs >= begunMs - HybridLogicalClock.AcceptAheadMs
         ? NowMs + deadlineMs - begunMs
         : deadlineMs;

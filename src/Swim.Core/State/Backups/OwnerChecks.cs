@@ -8,15 +8,16 @@ using Swim.Core.Replication;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Finds out whether this node has every acknowledged write of a bucket, and repairs until it has. Such a write is on two members, so one
-/// member may be missing. Design: docs/internals/backups.md.
+/// Verifies, before a bucket is backed up, that this node has every acknowledged write of that bucket. It asks all live members which
+/// writes they have, and repairs until the local replica covers them. An acknowledged write is on two members, so one member can be
+/// unavailable. See docs/internals/backups.md.
 /// </summary>
 internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator replicator)
 {
-    /// <summary>The code of the refusal where too many owners are down or copying.</summary>
+    /// <summary>The error code of the rejection when too many owners are down or still copying.</summary>
     public const string OwnersMissing = "OWNERS_MISSING";
 
-    /// <summary>How long a check waits for the other owners.</summary>
+    /// <summary>How long a check waits for the other members.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan AskPeriod = TimeSpan.FromMilliseconds(250);
@@ -26,7 +27,10 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
 
     public int Count => _checks.Count;
 
-    /// <summary>Calls <paramref name="then"/> once: with null at a moment when this node has all, or with the reason why it has not.</summary>
+    /// <summary>
+    /// Starts a check. It calls <paramref name="then"/> once: with null at a moment when this node has all writes, or with the reason for
+    /// failure.
+    /// </summary>
     public void Begin(int bucket, Action<Refused?> then)
     {
         var check = new Check(Forward.NumberOf(call.Placement.Epoch, ++_requests), bucket, call.Now.After(Patience), then);
@@ -47,30 +51,34 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
         Review(check);
     }
 
-    /// <summary>Time has passed, or cells have come.</summary>
+    /// <summary>Reevaluates all checks, because time has passed or cells have arrived.</summary>
     public void Review()
     {
         if (_checks.Count == 0) return;
         foreach (var check in _checks.Values.ToList()) Review(check);
     }
 
-    // Repair does not teach a node the writers that it has retired, and no cell names those.
+    // Writers that no cell refers to are left out. The other node may have retired them, and repair would then never add them to its
+    // context.
     private static DotContext WritesOf(Bucket? bucket) =>
         bucket is null ? new DotContext() : bucket.Context.Without(bucket.Context.Writers.Except(bucket.NamedWriters()));
 
     private void Review(Check check)
     {
         var homes = call.Placement.Map.HomeOwners(check.Bucket).ToArray();
-        // Any member may have stood in for an owner, and may not have handed the bucket over yet.
+        // Any member may have stood in for an owner, and may not have handed off the bucket yet.
         var others = call.Placement.LivePeers.ToArray();
         var isOver = call.Now.Ticks >= check.UntilTicks;
         var hasAll = others.All(owner => HasAllOf(check, owner));
-        // Every turn comes here, and mostly finds an answer still missing.
+        // This runs in every turn, and usually a response is still missing.
         if (!isOver && !hasAll && call.Now.Ticks < check.AskTicks) return;
         var missing = homes.Where(owner => !IsVouchedFor(check, owner))
             .Union(call.Placement.OtherHolders.Where(call.Placement.IsDown))
             .Union(others.Where(other => !HasAllOf(check, other)))
             .ToArray();
+
+        // This node must be a home owner with a complete replica. At most one other member can be missing, and not one that may have the
+        // only copy of a write.
         var isEnough = homes.Contains(call.Self) && missing.Length <= 1 && !missing.Contains(call.Self)
             && missing.Intersect(homes).All(owner => IsDispensable(check, owner));
         if (isOver || (isEnough && hasAll))
@@ -98,7 +106,7 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
         ? !replicator.InitialSync.IsUnderWay(check.Bucket)
         : HasAllOf(check, owner) && check.Told[owner].IsComplete;
 
-    // What a member took while it was the only one is on no second disk until another has copied from it.
+    // A write that a member accepted while it was alone has no second copy until another node has copied from that member.
     private bool IsDispensable(Check check, NodeId owner) => HasAllOf(check, owner) || replicator.Copied.HasSinceRemoval(owner)
         || check.Told.Any(told => told.Value.HasCopiedFromAll && HasAllOf(check, told.Key));
 

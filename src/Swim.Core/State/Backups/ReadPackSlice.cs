@@ -4,8 +4,9 @@ using Swim.Core.Cells.Packs;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Reads the cells from <paramref name="Start"/> on of a pack that doesn't fit in memory, or only its <see cref="LateCells"/> if
-/// <paramref name="SinceMs"/> isn't zero. The result is empty after the last cell. Each slice scans the pack from its beginning.
+/// A background job that reads part of an archive entry (an archived workflow tree) that is too large for memory, for a backup. It returns
+/// the cells from index <paramref name="Start"/> on, or only those that <see cref="LateCells"/> selects if <paramref name="SinceMs"/> isn't
+/// zero. The result is empty after the last cell. Each slice scans the entry from its beginning.
 /// </summary>
 internal sealed record ReadPackSlice(PackAddress Address, int Start, long BytesMax, long SinceMs) : HistoryJob<List<Cell>>
 {

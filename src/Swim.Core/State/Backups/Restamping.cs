@@ -8,32 +8,39 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Backups;
 
-/// <summary>What restamping has done.</summary>
-/// <param name="Cells">How many cells got a new timestamp.</param>
-/// <param name="AheadMs">How far the latest timestamp was in the future; 0 where none was, and nothing was changed.</param>
+/// <summary>The result of restamping a data directory.</summary>
+/// <param name="Cells">The number of cells that received a new timestamp.</param>
+/// <param name="AheadMs">
+/// How far the latest timestamp was in the future. It is 0 if no timestamp was, in which case nothing was changed.
+/// </param>
 internal sealed record Restamped(long Cells, long AheadMs);
 
 /// <summary>
-/// Gives new timestamps to what a stopped node has stamped in the future. One checkpoint makes the change, so after a crash on the way it
-/// can be run again. Design: docs/internals/execution.md.
+/// Repairs the data directory of a stopped node whose clock was ahead, by giving new timestamps to everything that it wrote in the future.
+/// Other nodes would otherwise reject its writes. A single checkpoint commits the change, so the operation can be repeated after a crash.
+/// See docs/internals/execution.md.
 /// </summary>
-/// <param name="disk">The directory.</param>
-/// <param name="owner">Its node.</param>
-/// <param name="memoryBytes">What that node may use.</param>
+/// <param name="disk">The node's data directory.</param>
+/// <param name="owner">The node's ID.</param>
+/// <param name="memoryBytes">The memory that the node may use.</param>
 internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
 {
     private readonly CellStore _store = Restore.CreateStore(memoryBytes);
     private readonly HistoryDisk _files = new(disk, 0);
+
+    // The archive entries (archived workflow trees) that contain a future timestamp.
     private readonly List<PackAddress> _packs = [];
     private HlcTimestamp _now;
     private long _cells;
 
-    /// <summary>Ended workflows are sealed again whenever they take so much memory: 64 MiB, or an eighth of the node's.</summary>
+    /// <summary>
+    /// Finished workflows are archived again whenever they use this much memory: 64 MiB, or an eighth of the node's memory if that is less.
+    /// </summary>
     public long BatchBytes { get; init; } = Math.Min(64 << 20, new MemoryShares(memoryBytes).OfBatch);
 
-    /// <summary>To be called once, with a time that is right.</summary>
-    /// <exception cref="CorruptLogException">Something is damaged. Nothing was changed.</exception>
-    /// <exception cref="DiskException">The medium is full or has failed.</exception>
+    /// <summary>Restamps the directory. Call this method once, with the correct current time.</summary>
+    /// <exception cref="CorruptLogException">Some data is damaged. Nothing was changed.</exception>
+    /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public Restamped Run(long nowMs)
     {
         using var swap = _store.Commons.Index.Swap = new IndexSwap(disk);
@@ -58,7 +65,7 @@ internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
 
     private static CorruptLogException Unreadable() => new("history", 0, "an ended workflow cannot be read");
 
-    // The replay has loaded them.
+    // Unloads the entries that the log replay has loaded.
     private void UnloadPacks()
     {
         while (_store.History.Loaded.TryDequeue(out var pack))
@@ -83,7 +90,7 @@ internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
 
     private List<ulong> StampsAhead(IEnumerable<Cell> cells) => [.. cells.Where(IsAhead).Select(static cell => cell.Timestamp.Value).Distinct()];
 
-    // Where packs follow, what has ended makes room for them.
+    // If archived entries must be restamped next, finished workflows are archived to make space for them.
     private void RestampHeld(NewStamps stamps, RestoredHistory history)
     {
         var bytes = 0L;
@@ -100,7 +107,7 @@ internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
         }
     }
 
-    // One at a time, since a bucket's history may be larger than the memory.
+    // Entries are loaded one at a time, because a bucket's history may be larger than the memory.
     private void RestampPacks(NewStamps stamps, RestoredHistory history)
     {
         foreach (var address in _packs)
@@ -121,7 +128,7 @@ internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
         return (pack.Outline.Places, [.. pack.Cells.Where(static cell => cell.Key.Kind == CellKind.Tombstone)]);
     }
 
-    // New stamps lie just ahead too, so nothing may come here twice.
+    // The new timestamps are also slightly later than `_now`, so no cell may be passed to this method twice.
     private void Restamp(Bucket bucket, IEnumerable<WorkflowCells> workflows, IEnumerable<Cell> tombstones, NewStamps stamps)
     {
         var trees = workflows.GroupBy(static cells => cells.RootId, static cells => cells.Id).Where(tree => tree.Any(HasCellAhead)).ToList();
@@ -136,7 +143,7 @@ internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
         bool HasCellAhead(WorkflowId id) => bucket.Find(id)!.All.Any(IsAhead);
     }
 
-    // A cell with an earlier stamp would lose a merge, so the workflows are taken out first.
+    // A cell with an earlier timestamp would lose the merge, so the workflows are removed and then merged again.
     private void Restamp(Bucket bucket, IGrouping<WorkflowId, WorkflowId> ids, NewStamps stamps)
     {
         _store.Budget.Renew();

@@ -10,36 +10,44 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Backups;
 
-/// <summary>What a restore has written.</summary>
-/// <param name="Workflows">All, children included.</param>
-/// <param name="Open">The top-level workflows that have not ended.</param>
-/// <param name="Schedules">Those that are not deleted.</param>
+/// <summary>The result of a restore.</summary>
+/// <param name="Workflows">The number of restored workflows, including children.</param>
+/// <param name="Open">The number of top-level workflows that haven't finished.</param>
+/// <param name="Schedules">The number of schedules that aren't deleted.</param>
 public sealed record Restored(long Workflows, long Open, long Schedules);
 
-/// <summary>Writes a backup into an empty directory, as the state of a paused cluster's first node. Design: docs/internals/backups.md.</summary>
-/// <param name="disk">The directory.</param>
-/// <param name="self">The node that will start from it.</param>
-/// <param name="memoryBytes">What that node may use.</param>
+/// <summary>
+/// Restores a backup file into an empty data directory, from which the first node of a new, paused cluster can start. It merges the
+/// backup's cells into a store as a log replay would, archives finished workflows as memory fills, and finally writes a checkpoint. See
+/// docs/internals/backups.md.
+/// </summary>
+/// <param name="disk">The empty data directory.</param>
+/// <param name="self">The node that will start from the directory.</param>
+/// <param name="memoryBytes">The memory that the node may use.</param>
 public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
 {
-    // The node makes the next file as large as its own options say.
+    // The first log file can be small, because the node sizes the next file by its own options.
     private const int SegmentBytes = 64 << 10;
 
     private readonly CellStore _store = CreateStore(memoryBytes);
     private readonly HistoryDisk _files = new(disk, new MemoryShares(memoryBytes).OfPackCache);
 
-    /// <summary>Ended workflows are sealed whenever they take so much memory: 64 MiB, or an eighth of the node's.</summary>
+    /// <summary>
+    /// Finished workflows are archived whenever they use this much memory: 64 MiB, or an eighth of the node's memory if that is less.
+    /// </summary>
     public long BatchBytes { get; init; } = Math.Min(64 << 20, new MemoryShares(memoryBytes).OfBatch);
 
-    /// <summary>Told how many bytes of the file were read. It may throw to end the restore.</summary>
+    /// <summary>Called with the number of bytes read from the file. It can throw to abort the restore.</summary>
     public Action<long> OnProgress { get; init; } = static _ => { };
 
-    // Accepted work can grow to three quarters of a node's memory. The history index may take another sixteenth.
+    // Accepted work can grow to three quarters of a node's memory, and the archive index can take another sixteenth.
     private long HeldBytesMax => memoryBytes / 16 * 13;
 
-    /// <summary>To be called once. When it returns, all is durable. After an exception the directory is of no use.</summary>
-    /// <exception cref="BackupException">The file is not whole, or its open workflows do not fit into the memory.</exception>
-    /// <exception cref="DiskException">The medium is full or has failed.</exception>
+    /// <summary>
+    /// Runs the restore. Call this method once. When it returns, everything is durable. If it throws, the directory is unusable.
+    /// </summary>
+    /// <exception cref="BackupException">The file is damaged, or its unfinished workflows don't fit in memory.</exception>
+    /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public Restored Run(Stream file, Now now, Prng prng)
     {
         var reader = new BackupReader(file);
@@ -48,7 +56,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = self, SegmentBytes = SegmentBytes }, _store.Receiver, out _);
         var history = new RestoredHistory(_store, disk, BatchBytes);
         Bucket? current = null;
-        // The file interleaves buckets. In this order, only one archived tree is in memory at a time, and before any unfinished work.
+        // The file interleaves buckets. In this order, only one archived tree is in memory at a time, and all of them come before any
+        // unfinished work.
         foreach (var cells in reader.ReadSorted(static page => (!page.IsSealed, page.Frame.Bucket), OnProgress))
         {
             // A bucket is complete once the next one's unfinished work begins, unless the stream can't seek and the pages are unsorted.
@@ -61,6 +70,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         }
 
         foreach (var bucket in _store.WorkflowBuckets) LateSuccessors.Remove(bucket);
+
+        // If the node would start so full that it rejects new work, archive what has finished, and then apply the hard limit.
         var restored = CountWithin(new MemoryShares(memoryBytes).RefusesAt);
         if (restored is null) history.SealNow();
         restored ??= CountWithin(HeldBytesMax) ?? throw TooLarge();
@@ -73,16 +84,17 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     internal static CellStore CreateStore(long memory) =>
         new(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
 
-    /// <summary>Keeps as much derived state as a running node does, so that the workflow takes the same memory.</summary>
+    /// <summary>Keeps only as much derived state as a running node does, so that the workflow uses the same memory.</summary>
     internal static void HoldAsNodeWould(WorkflowCells cells)
     {
         if (!cells.IsOpen) DerivedRun.Of(cells).Rest();
         else if (RestingJob.IsPossible(cells, cells.Run!)) DerivedRun.Of(cells).RestAsJob(static job => job);
     }
 
-    // As the replay of a log does: cells may come twice, and after their workflow was sealed.
+    // As in a log replay, a cell can arrive twice, or after its workflow has been archived.
     private Bucket Merge(BackupCells cells)
     {
+        // Merging an empty frame creates the bucket.
         _store.Merge(DeltaFrame.Repair(cells.Frame.Bucket, [], null));
         var bucket = _store.Find(cells.Frame.Bucket)!;
         var fresh = cells.IsSealed ? cells.Frame.Cells : WithoutArchived(bucket, cells.Frame.Cells);
@@ -102,7 +114,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         return bucket;
     }
 
-    // A backup repeats recent submissions. Loading their archived trees on top of all unfinished work could exceed the memory.
+    // A backup repeats recent submissions. Loading their archived trees in addition to all unfinished work could exceed the memory, so
+    // cells that are already archived are skipped.
     private List<Cell> WithoutArchived(Bucket bucket, IReadOnlyList<Cell> cells)
     {
         var fresh = cells.Select(static cell => (cell.Key, cell.Dot)).ToHashSet();
@@ -113,10 +126,12 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
 
     private static bool IsOfOldMembers(Cell cell) => cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined;
 
+    // The old cluster's voters no longer exist, so the workflow would wait for their votes indefinitely.
     private Cell WithOwnVoter(Cell cell) => cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } old
         ? new Cell(cell.Key, cell.Timestamp, cell.Node, cell.Dot, CellPayloads.Encode(old with { Voters = [self] }))
         : cell;
 
+    // Writes the new cluster's initial state: its language level, its origin, the pause, and the removal of all old members.
     private void BeginCluster(BackupHead head, Now now, Prng prng)
     {
         _store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, prng));
@@ -133,6 +148,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         }
     }
 
+    // Counts the restored workflows and schedules. Returns null if they need more than `bytesMax` of memory.
     private Restored? CountWithin(long bytesMax)
     {
         var (workflows, open, schedules) = (_store.WorkflowBuckets.Sum(static bucket => (long)(bucket.Sealed?.Sums.Workflows ?? 0)), 0L, 0L);

@@ -4,36 +4,39 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Backups;
 
-/// <summary>The two small files that keep a node from starting on half a restore, or under the name of the old cluster.</summary>
+/// <summary>
+/// Manages the two marker files of a restore. <c>restoring</c> prevents a node from starting on an unfinished restore. <c>restored</c>
+/// holds the new cluster's name, so that the node can't start under the old cluster's name.
+/// </summary>
 public static class RestoreMarks
 {
     private const string Unfinished = "restoring";
     private const string Finished = "restored";
 
-    /// <summary>True for the name of the file that shows a restore to be unfinished.</summary>
+    /// <summary>Returns true if this is the name of the file that marks a restore as unfinished.</summary>
     public static bool IsUnfinished(string name) => name == Unfinished;
 
-    /// <summary>True for the name of a file that <see cref="Restore"/> or these marks may have written.</summary>
+    /// <summary>Returns true if <see cref="Restore"/> or this class may have written a file with this name.</summary>
     public static bool IsOfRestore(string name) =>
         name is Unfinished or Segment.NextName or Shards.NextName or IndexSwap.FileName
         || new[] { Finished, CheckpointManifest.Name, LogEnd.Name }.Any(whole => name == whole || name == AtomicFile.TemporaryOf(whole))
         || Segment.TryParseName(name, out _) || Shards.TryParse(name) is not null || HistoryFile.NumberOf(name) is not null;
 
-    /// <summary>Before anything else is written.</summary>
+    /// <summary>Marks a restore as unfinished. Call this method before writing anything else.</summary>
     public static void Begin(IDisk disk)
     {
         if (!disk.List().Contains(Unfinished)) disk.Create(Unfinished, 0).Dispose();
         disk.SyncDirectory();
     }
 
-    /// <summary>After all else is durable.</summary>
+    /// <summary>Marks a restore as finished. Call this method after everything else is durable.</summary>
     public static void End(IDisk disk, string cluster)
     {
         AtomicFile.Write(disk, Finished, Encoding.UTF8.GetBytes(cluster));
         GiveUp(disk);
     }
 
-    /// <summary>After all that a restore wrote is deleted.</summary>
+    /// <summary>Removes the marker of an unfinished restore. Call this method after deleting everything that the restore wrote.</summary>
     public static void GiveUp(IDisk disk)
     {
         disk.SyncDirectory();
@@ -41,8 +44,8 @@ public static class RestoreMarks
         disk.SyncDirectory();
     }
 
-    /// <summary>Before a node of that cluster uses the directory.</summary>
-    /// <exception cref="DiskException">It must not.</exception>
+    /// <summary>Verifies that a node of the given cluster may use the directory.</summary>
+    /// <exception cref="DiskException">The restore is unfinished, or was for another cluster.</exception>
     public static void Check(IDisk disk, string cluster)
     {
         if (disk.List().Contains(Unfinished)) throw new DiskException("The data directory holds an unfinished restore. Run 'swim restore' again.");

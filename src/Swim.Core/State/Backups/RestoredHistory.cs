@@ -7,13 +7,18 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Backups;
 
-/// <summary>Seals what a restore has read, as a node would, but at once.</summary>
+/// <summary>
+/// Archives finished workflows to history files synchronously, for the offline restore and restamping tools. It follows the same rules as a
+/// running node's <c>Archiver</c>, and keeps memory bounded while a large history is processed.
+/// </summary>
 internal sealed class RestoredHistory(CellStore store, IDisk disk, long batchBytes)
 {
     private readonly SortedSet<int> _changed = [];
+
+    // The memory that was still in use after the last file was written.
     private long _keptBytes;
 
-    /// <summary>Cells were merged into the bucket. Writes a history file if enough has come together.</summary>
+    /// <summary>Notes that cells were merged into the bucket, and writes a history file if enough has accumulated.</summary>
     public void OnMerged(Bucket bucket)
     {
         while (store.History.Loaded.TryDequeue(out var pack))
@@ -25,7 +30,7 @@ internal sealed class RestoredHistory(CellStore store, IDisk disk, long batchByt
         if (store.Commons.Memory.Bytes - _keptBytes >= batchBytes) SealNow();
     }
 
-    /// <summary>Writes a history file with all that has ended.</summary>
+    /// <summary>Writes a history file with all finished workflows of the changed buckets.</summary>
     public void SealNow()
     {
         Seal();

@@ -5,19 +5,27 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The cells of one bucket, the writes seen, and a digest that is equal on two replicas exactly when their cells are. Cells merge
-/// to the greater; a tombstone takes the place of all cells of its workflow, and counts in neither digest nor number.
+/// A node's replica of one bucket, which is the unit of ownership and replication. It stores the cells (replicated values) of the bucket's
+/// workflows, the causal context (the set of writes seen), and a digest that is equal on two replicas exactly when their cells are equal.
 /// </summary>
+/// <remarks>
+/// Of two cells with the same key, the greater one stays. A tombstone replaces all cells of its workflow, and counts in neither the digest
+/// nor the cell count. A bucket only changes memory: <c>CellStore</c> writes the changes to the log.
+/// </remarks>
 public sealed partial class Bucket
 {
     private const int PlacesKept = 8;
 
     private readonly PagedSet<Held> _workflows = new();
+
+    // One workflow for each placement hash (the first half of a workflow ID). Any others with the same hash are linked to that workflow.
     private readonly Dictionary<ulong, WorkflowCells> _byPlace = [];
     private CellPages _pages;
+
+    // The cached result of `Signature`, with the versions of the cells and the context from which it was computed.
     private (long Cells, long Context, ulong Hash) _signature = (-1, -1, 0);
 
-    /// <summary>An empty bucket that shares no memory with others.</summary>
+    /// <summary>Creates an empty bucket that shares no resources with other buckets.</summary>
     public Bucket(int number) : this(number, new Commons())
     {
     }
@@ -28,73 +36,80 @@ public sealed partial class Bucket
         commons.Memory.Add(HeldMemory.OfBucket);
     }
 
-    /// <summary>Its number on the ring.</summary>
+    /// <summary>The bucket's number.</summary>
     public int Number { get; }
 
-    /// <summary>The writes seen: never ahead of the cells.</summary>
+    /// <summary>The writes that this replica has seen. The context never contains a write before its cell has been merged.</summary>
     public DotContext Context { get; } = new();
 
-    /// <summary>The workflows with at least one cell in memory, ascending.</summary>
+    /// <summary>The workflows that have at least one cell in memory, sorted by ID.</summary>
     public IEnumerable<WorkflowCells> Workflows => _workflows.Select(static held => held.Cells);
 
-    /// <summary>How many of those there are.</summary>
+    /// <summary>The number of workflows in memory.</summary>
     internal int WorkflowCount => _workflows.Count;
 
-    /// <summary>How many cells there are, sealed ones too.</summary>
+    /// <summary>The number of cells, including archived cells.</summary>
     public int CellCount { get; private set; }
 
-    /// <summary>For how many cells there is room in memory.</summary>
+    /// <summary>The number of cells for which memory is allocated.</summary>
     internal int RowCount => _pages.RowCount;
 
-    /// <summary>Counts the changes of its cells since this node started.</summary>
+    /// <summary>A counter of the changes to the bucket's cells since this node started.</summary>
     public long Version { get; private set; }
 
-    /// <summary>The sum of the cells' wide digests modulo 2^128: independent of the order in which they came.</summary>
+    /// <summary>The sum of the cells' 128-bit digests, modulo 2^128. It doesn't depend on the order in which the cells arrived.</summary>
     public UInt128 Digest { get; private set; }
 
-    /// <summary>Told of each ended task whose winner another end displaces within its generation: the old cell and the new.</summary>
+    /// <summary>
+    /// Called with the old and the new status cell when a merge replaces a finished task's outcome within the same generation.
+    /// </summary>
     internal Action<Cell, Cell>? Flipped { get; init; }
 
-    /// <summary>Told of each workflow before its first cell is put, and when it thaws.</summary>
+    /// <summary>Called for each workflow before its first cell is stored, and when the workflow is unarchived.</summary>
     internal Action<WorkflowCells>? Opened { get; init; }
 
-    /// <summary>What it shares with the other buckets of its node.</summary>
+    /// <summary>The caches, memory accounting and other resources that all buckets of the node share.</summary>
     internal Commons Commons { get; }
 
-    /// <summary>Pays for what is computed from its cells.</summary>
+    /// <summary>The current turn's work budget, to which computations on the cells are charged.</summary>
     internal CallBudget Budget => Commons.Budget;
 
-    /// <summary>How many results did not stay, since their task had <see cref="ResultValue.PerTaskMax"/> that come before them.</summary>
+    /// <summary>
+    /// The number of results that were discarded because their task already had <see cref="ResultValue.PerTaskMax"/> better-ranked results.
+    /// </summary>
     public long CappedCount { get; private set; }
 
-    /// <summary>All cells but tombstones, ascending by key.</summary>
+    /// <summary>All cells in memory except tombstones, sorted by key.</summary>
     public IEnumerable<Cell> Cells => Workflows.SelectMany(static workflow => workflow.All);
 
-    /// <summary>All cells, ascending by key.</summary>
+    /// <summary>All cells in memory including tombstones, sorted by key.</summary>
     public IEnumerable<Cell> CellsAndTombstones => Forgotten.TombstoneCount == 0 ? Cells : Forgotten.MergeWith(Cells);
 
-    /// <summary>No workflow that was ever in memory here was submitted earlier.</summary>
+    /// <summary>The earliest submission time of any workflow that this instance has had in memory.</summary>
     internal long OldestMs { get; private set; } = long.MaxValue;
 
-    /// <summary>What was forgotten here, and what must not come back.</summary>
+    /// <summary>The bucket's tombstones, low-water mark and quarantined cells, which keep deleted workflows from coming back.</summary>
     internal Forgotten Forgotten { get; } = new();
 
-    /// <summary>Null until it has a workflow with a reusable key.</summary>
+    /// <summary>The index of reusable job keys, or null until a workflow has such a key.</summary>
     internal KeyIndex? Keys { get; set; }
 
-    /// <summary>Entries of writers that were given up until then are not learned: there were too many. Kept in memory.</summary>
+    /// <summary>
+    /// Writer IDs that were superseded up to this time aren't added to the context again, because it had too many writers. The value isn't
+    /// persisted.
+    /// </summary>
     internal HlcTimestamp RelievedTo { get; set; }
 
-    /// <summary>True when there is something to compare with other replicas.</summary>
+    /// <summary>True if the bucket has any state to compare with other replicas.</summary>
     public bool IsInUse => CellCount > 0 || !Context.IsEmpty || Forgotten.TombstoneCount > 0 || HasSealed;
 
-    /// <summary>True where it has a low-water mark, which its next owners need even if it is empty.</summary>
+    /// <summary>True if the bucket has a low-water mark, which its next owners need even if the bucket is empty.</summary>
     internal bool HasMark => Forgotten.Floor != HlcTimestamp.Zero;
 
-    /// <summary>A signature of cells and writes seen: equal when there is nothing to repair.</summary>
+    /// <summary>Returns a hash of the cells and the causal context. Two replicas with the same signature need no repair.</summary>
     public ulong Signature()
     {
-        // A gap in the context can close without a new cell.
+        // The context's version is checked too, because a gap in the context can close without a new cell.
         if (_signature.Cells == Version && _signature.Context == Context.Version) return _signature.Hash;
         var hash = StableHash.Of((ulong)Digest, (ulong)(Digest >> 64), (ulong)CellCount);
         foreach (var (writerId, seq) in Context.Vector) hash = StableHash.Of(writerId, seq, hash);
@@ -103,21 +118,23 @@ public sealed partial class Bucket
         return hash;
     }
 
-    /// <summary>The cells of a workflow, or null.</summary>
+    /// <summary>Returns the cells of a workflow, or null if the workflow isn't in memory.</summary>
     public WorkflowCells? Find(WorkflowId workflow) =>
         !_byPlace.TryGetValue(workflow.Place, out var one) ? null : one.Id == workflow ? one : one.FindAtPlace(workflow);
 
-    /// <summary>As <see cref="CellsAndTombstones"/>, without the workflows whose writes are all in that context.</summary>
+    /// <summary>Returns <see cref="CellsAndTombstones"/> without the workflows whose writes are all in the given context.</summary>
     internal IEnumerable<Cell> CellsBeyond(DotContext seen)
     {
         var cells = Workflows.Where(workflow => !workflow.IsSeenBy(seen)).SelectMany(static workflow => workflow.All);
         return Forgotten.TombstoneCount == 0 ? cells : Forgotten.MergeWith(cells);
     }
 
-    /// <summary>Merges one cell; true when it inflated this replica.</summary>
+    /// <summary>Merges one cell. Returns true if this replica changed.</summary>
     public bool Merge(Cell cell) => Merge(cell, isOwn: false);
 
-    /// <summary>The same. Who has written a cell itself will soon read the workflow again.</summary>
+    /// <summary>
+    /// Merges one cell. For a local write, the workflow's decoded cells are cached, because the planner will soon read them again.
+    /// </summary>
     internal bool Merge(Cell cell, bool isOwn)
     {
         if (cell.Key.Kind == CellKind.Tombstone) return Bury(cell);
@@ -127,6 +144,8 @@ public sealed partial class Bucket
         using var holding = workflow.TakeInHand();
         if (workflow.ChangeBy(cell) is not var (spot, old, removed)) return false;
         if (removed is not null) CappedCount++;
+
+        // The cell is a result that ranks too low to be stored.
         if (ReferenceEquals(removed, cell)) return false;
         ThawFor(cell);
         if (old is not null && old.Key.Kind == CellKind.Status && RunOrder.IsFlip(old.Status, cell.Status)) Flipped?.Invoke(old, cell);
@@ -140,14 +159,19 @@ public sealed partial class Bucket
         return true;
     }
 
-    /// <summary>The workflow that has an idempotency key, or null; <paramref name="place"/> is the key's.</summary>
+    /// <summary>
+    /// Returns the workflow that holds an idempotency key, or null. <paramref name="place"/> is the key's placement hash.
+    /// </summary>
     public WorkflowId? HolderOf(ulong place, string @namespace, string key)
     {
         var one = _byPlace.GetValueOrDefault(place)?.AtPlace.FirstOrDefault(cells => cells.Submission is { } its && its.Key == key && its.Namespace == @namespace);
         return (one?.IsReplaced == false ? one.SupersededBy : null) ?? one?.Id ?? Forgotten.FirstAt(place);
     }
 
-    /// <summary>It is dropped: its pages are for others, and whoever has it goes on reading.</summary>
+    /// <summary>
+    /// Releases the memory of a bucket that the store has dropped. Its pages are reused, but existing references to its workflows stay
+    /// readable.
+    /// </summary>
     internal void Leave()
     {
         DropPacks();
@@ -158,7 +182,7 @@ public sealed partial class Bucket
         Commons.Memory.Add(-HeldMemory.OfBucket - ((long)Forgotten.TombstoneCount * HeldMemory.OfTombstone));
     }
 
-    /// <summary>Drops a tombstone; nothing happens where there is none.</summary>
+    /// <summary>Removes a workflow's tombstone, if there is one.</summary>
     internal void DropTombstone(WorkflowId workflow)
     {
         if (Forgotten.Find(workflow) is null) return;
@@ -166,14 +190,19 @@ public sealed partial class Bucket
         TakeOutTombstone(workflow);
     }
 
-    /// <summary>Some of it was lost: nobody knows any more which writes the cells complete, nor that all below the floor is known.</summary>
+    /// <summary>
+    /// Clears the causal context and the low-water mark after some of the bucket's data was lost. Both would otherwise claim that this
+    /// replica has cells that it no longer has.
+    /// </summary>
     internal void LoseKnowledge()
     {
         Context.Clear();
         Forgotten.LoseFloor();
     }
 
-    /// <summary>Every writer that a cell or tombstone here names: of its own write, of the result of a status, of what an attempt was given.</summary>
+    /// <summary>
+    /// Returns every writer ID that a cell or tombstone refers to: in its own dot, as the result of a status, or as an attempt's input.
+    /// </summary>
     internal HashSet<ulong> NamedWriters()
     {
         var named = NamedWriters(CellsAndTombstones);
@@ -181,7 +210,7 @@ public sealed partial class Bucket
         return named;
     }
 
-    /// <summary>As above, of some cells that were checked.</summary>
+    /// <summary>Returns every writer ID that these validated cells refer to.</summary>
     internal static HashSet<ulong> NamedWriters(IEnumerable<Cell> cells)
     {
         var named = new HashSet<ulong>();
@@ -189,7 +218,7 @@ public sealed partial class Bucket
         return named;
     }
 
-    /// <summary>As above, of one such cell.</summary>
+    /// <summary>Adds the writer IDs that a validated cell refers to.</summary>
     internal static void AddNamedWriters(Cell cell, HashSet<ulong> named)
     {
         named.Add(cell.Dot.Writer);
@@ -197,7 +226,9 @@ public sealed partial class Bucket
         if (cell.Key.Kind == CellKind.Inputs) named.UnionWith(RunPayloads.Inputs(cell).Inputs.Select(static input => input.Dot.Writer));
     }
 
-    /// <summary>Forgets writers of whom nothing beyond a number was seen and no cell here names a write.</summary>
+    /// <summary>
+    /// Removes writers from the causal context. A writer stays if a cell refers to it, or if a write later than <c>UpTo</c> has been seen.
+    /// </summary>
     internal void Retire(IReadOnlyList<(ulong Writer, ulong UpTo)> entries)
     {
         if (entries.Count == 0) return;
@@ -205,7 +236,9 @@ public sealed partial class Bucket
         foreach (var (writer, upTo) in entries.Where(entry => !named.Contains(entry.Writer))) Context.Retire(writer, upTo);
     }
 
-    /// <summary>Takes a workflow out, or gives null where there is none. What its writes were stays seen.</summary>
+    /// <summary>
+    /// Removes a workflow and returns its cells, or returns null if it isn't in memory. Its writes stay in the causal context.
+    /// </summary>
     internal WorkflowCells? Take(WorkflowId id)
     {
         if (Find(id) is null) return null;
@@ -214,6 +247,7 @@ public sealed partial class Bucket
         return TakeOut(id);
     }
 
+    // Removes a workflow from memory. Unlike `RemoveWorkflow`, this neither unarchives its entry nor counts as a change.
     private WorkflowCells? TakeOut(WorkflowId id)
     {
         if (Find(id) is not { } workflow) return null;
@@ -224,12 +258,14 @@ public sealed partial class Bucket
             CellCount--;
         }
 
+        // If the dictionary points to this workflow, another workflow with the same placement hash takes over its dictionary entry.
         if (_byPlace[id.Place] == workflow && workflow.LeavePlace() is { } other) _byPlace[id.Place] = other;
         else if (_byPlace[id.Place] == workflow) _byPlace.Remove(id.Place);
         else workflow.LeavePlace();
-        // While a history is copied, all of it passes through here. Room for that in every bucket would grow with the history.
+        // When a bucket is copied, its whole history passes through this dictionary. Without trimming, the capacity would grow with the
+        // history.
         if (_byPlace.Capacity > Math.Max(PlacesKept, 4 * _byPlace.Count)) _byPlace.TrimExcess();
-        // Its rows are given to others, and whoever has it goes on reading.
+        // The workflow's rows are about to be reused, so it moves to private pages where existing references can still read it.
         workflow.Detach();
         if (_pages.IsSparse) MoveToNewPages();
         workflow.OnTaken();
@@ -242,7 +278,7 @@ public sealed partial class Bucket
         Forgotten.Drop(workflow);
     }
 
-    /// <summary>Packs its cells into new pages, and returns the old pages to their source.</summary>
+    /// <summary>Compacts the cells into new pages, and returns the old pages to the pool.</summary>
     internal void MoveToNewPages()
     {
         var pages = _pages.Another();
@@ -262,7 +298,7 @@ public sealed partial class Bucket
         return true;
     }
 
-    /// <summary>Takes out one cell. Its write stays seen.</summary>
+    /// <summary>Removes one cell. Its write stays in the causal context.</summary>
     internal void Remove(WorkflowCells workflow, Cell cell)
     {
         workflow.Remove(cell, NextVersion());
@@ -282,7 +318,7 @@ public sealed partial class Bucket
         return workflow;
     }
 
-    // The place saves a look into the workflow for nearly every comparison.
+    // Storing the placement hash inline lets nearly every comparison finish without dereferencing the workflow.
     private readonly record struct Held(ulong Place, WorkflowCells Cells) : IComparable<Held>
     {
         public int CompareTo(Held other) => Place != other.Place ? Place.CompareTo(other.Place) : Cells.Id.CompareTo(other.Cells.Id);

@@ -7,19 +7,22 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The smallest replicated value: a join-semilattice element under a <see cref="CellKey"/>, with the stamp and writer that order
-/// it and the dot of its last write. Immutable. Two cells under one key merge to the greater of <see cref="CompareTo"/>.
+/// The smallest unit of replicated state, such as a workflow's definition or one task's status. A cell is immutable. It has a
+/// <see cref="CellKey"/>, a payload, and the timestamp, node and dot (unique write ID) of its last write. When two cells have the same key,
+/// the greater one according to <see cref="CompareTo"/> wins the merge, so the cells of a key form a join-semilattice.
 /// </summary>
 public sealed class Cell
 {
     private const ulong WideSeed = 0x9E3779B97F4A7C15;
     private readonly byte[] _payload;
     private object? _decoded;
+
+    // 0 until the hash has been computed.
     private ulong _valueHash;
 
     /// <summary>
-    /// A cell of bytes that were checked: of this node's own making, or by <see cref="TryCheck"/>. A payload that is a part of something
-    /// larger is copied, so that a cell keeps no more alive than itself.
+    /// Creates a cell. The payload must come from this node, or be validated with <see cref="TryCheck"/>. A payload that is a slice of a
+    /// larger buffer is copied, so that the cell doesn't keep that buffer alive.
     /// </summary>
     public Cell(CellKey key, HlcTimestamp stamp, NodeId node, Dot dot, ReadOnlyMemory<byte> payload)
     {
@@ -30,38 +33,40 @@ public sealed class Cell
         _payload = MemoryMarshal.TryGetArray(payload, out var array) && array.Array!.Length == payload.Length ? array.Array : payload.ToArray();
     }
 
-    /// <summary>A cell that was one before: its hash is known, unless that is 0.</summary>
+    /// <summary>
+    /// Recreates a stored cell whose hash is already known. A <paramref name="valueHash"/> of 0 means that it is unknown.
+    /// </summary>
     internal Cell(CellKey key, HlcTimestamp stamp, NodeId node, Dot dot, byte[] payload, ulong valueHash) : this(key, stamp, node, dot, payload) =>
         _valueHash = valueHash;
 
-    /// <summary>Largest payload: 64 KiB, the cap of a cell.</summary>
+    /// <summary>The maximum size of a payload: 64 KiB.</summary>
     public const int PayloadBytesMax = 64 * 1024;
 
-    /// <summary>Which cell.</summary>
+    /// <summary>The key that identifies the cell.</summary>
     public CellKey Key { get; }
 
-    /// <summary>When it was written.</summary>
+    /// <summary>When the cell was written.</summary>
     public HlcTimestamp Timestamp { get; }
 
-    /// <summary>Who wrote it.</summary>
+    /// <summary>The node that wrote the cell.</summary>
     public NodeId Node { get; }
 
-    /// <summary>The write itself.</summary>
+    /// <summary>The unique ID of the write.</summary>
     public Dot Dot { get; }
 
-    /// <summary>Canonical bytes of the value.</summary>
+    /// <summary>The value in its canonical encoding.</summary>
     public ReadOnlyMemory<byte> Payload => _payload;
 
-    /// <summary>The same, not to be written to: a cell shares it with those that come of it.</summary>
+    /// <summary>The payload's array. Callers must not modify it, because copies of the cell share it.</summary>
     internal byte[] PayloadBytes => _payload;
 
-    /// <summary>A hash of everything but the key; with the key's hash it makes up the digest. Computed once.</summary>
+    /// <summary>A hash of everything except the key. It is computed once, and is never 0.</summary>
     public ulong ValueHash => _valueHash != 0 ? _valueHash : _valueHash = HashValue();
 
-    /// <summary>64 bits of key and value: what repair knows a cell by.</summary>
+    /// <summary>A 64-bit hash of the key and the value, by which repair identifies the cell.</summary>
     public ulong Digest => StableHash.Of(Key.Hash, ValueHash);
 
-    /// <summary>128 bits of key and value: the cell's share of a bucket's digest.</summary>
+    /// <summary>A 128-bit hash of the key and the value, which is the cell's contribution to its bucket's digest.</summary>
     public UInt128 WideDigest
     {
         get
@@ -71,7 +76,7 @@ public sealed class Cell
         }
     }
 
-    /// <summary>The status of a cell of kind <see cref="CellKind.Status"/>; decoded once. The payload was checked before.</summary>
+    /// <summary>The decoded payload of a validated cell of kind <see cref="CellKind.Status"/>. The value is cached.</summary>
     public TaskStatus Status
     {
         get
@@ -82,16 +87,19 @@ public sealed class Cell
         }
     }
 
-    /// <summary>What the payload of another kind says; decoded once.</summary>
+    /// <summary>Decodes the payload of a cell of any other kind, and caches the result.</summary>
     internal T Decoded<T>(Func<Cell, T> decode) where T : class => _decoded as T ?? (T)(_decoded = decode(this));
 
-    /// <summary>The total order of values under one key; the greater one wins a merge.</summary>
+    /// <summary>Compares two cells that have the same key. The order is total, and the greater cell wins a merge.</summary>
     public int CompareTo(Cell other) => LwwRegister.Compare(this, other);
 
-    /// <summary>True when key and value are the same to the byte.</summary>
+    /// <summary>Returns true if both cells have identical keys and values.</summary>
     public bool SameAs(Cell other) => Key == other.Key && Timestamp == other.Timestamp && CompareTo(other) == 0;
 
-    /// <summary>True when the payload is one this version can hold: well-formed for kinds it knows, small enough for all.</summary>
+    /// <summary>
+    /// Returns true if this version can store the cell. Its dot must be valid, its payload must be within the size limit, and the payload
+    /// of a known kind must be well-formed.
+    /// </summary>
     public bool TryCheck()
     {
         if (_payload.Length > PayloadBytesMax || Dot.Writer == 0 || Dot.Seq == 0) return false;

@@ -4,205 +4,299 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What a cell holds. The two highest bits name its merge, so that a node merges, keeps and forwards kinds it does not know.
+/// Identifies what a cell (a replicated value of a workflow) holds. The two highest bits select the merge rule, so a node can merge, store
+/// and forward kinds that a later version has added.
 /// </summary>
+/// <remarks>
+/// A register holds one value, and the latest write wins unless its description says otherwise. In a max register, the greatest value
+/// counts. A set element records a fact, and sets merge by union. The subkey distinguishes several cells of the same kind in one workflow.
+/// The system bucket holds cluster-wide state. For the payload formats, see docs/internals/protocol.md.
+/// </remarks>
 public enum CellKind : byte
 {
-    /// <summary>Register of which the earliest write stands: the canonical definition, input, namespace and key. One per workflow.</summary>
+    /// <summary>
+    /// A register with the workflow's canonical definition, input, namespace and key. The earliest write wins. Each workflow has one.
+    /// </summary>
     Definition = 0x01,
 
-    /// <summary>Max register: the written phase of the workflow. One per workflow.</summary>
+    /// <summary>A max register with the workflow's stored phase. A workflow has at most one.</summary>
     Phase = 0x02,
 
     /// <summary>
-    /// Register: the time zone of the schedule that started the workflow. At most one. Sorts before the plan, so that repair never makes
-    /// a run complete without it.
+    /// A register with the time zone of the schedule that started the workflow. A workflow has at most one. It sorts before the plan, so
+    /// that repair never delivers a complete submission without it.
     /// </summary>
     RunZone = 0x03,
 
-    /// <summary>Register that stands for a whole workflow that was collected: beats every other cell of it. One per workflow (docs/internals/state.md).</summary>
+    /// <summary>A register that marks the workflow as deleted, and overrides all of its other cells. See docs/internals/state.md.</summary>
     Tombstone = 0x04,
 
-    /// <summary>Max register, in the system bucket: a member that was removed. Subkey (node, its boot epoch).</summary>
+    /// <summary>A max register in the system bucket that records the removal of a member. The subkey is (node, epoch).</summary>
     MemberRemoved = 0x05,
 
-    /// <summary>Max register, in the system bucket: the cluster uses that language level. Subkey (level): the highest counts.</summary>
+    /// <summary>
+    /// A max register in the system bucket that records that the cluster uses a language level. The subkey is the level, and the highest
+    /// level counts.
+    /// </summary>
     LevelRaised = 0x06,
 
     /// <summary>
-    /// Register, of workflows that need a language level above 0: the plan that the document was compiled to, empty where that is the
-    /// document itself. One per workflow.
+    /// A register with the plan to which the document was compiled. It is empty if the plan equals the document. Only workflows above
+    /// language level 0 have one.
     /// </summary>
     Plan = 0x07,
 
-    /// <summary>Register: the trace that the submitter was in. At most one per workflow.</summary>
+    /// <summary>A register with the submitter's trace context. A workflow has at most one.</summary>
     Trace = 0x08,
 
-    /// <summary>Register: where the next attempt of a task may continue. Subkey (task, generation).</summary>
+    /// <summary>A register with the checkpoint from which a task's next attempt can resume. The subkey is (task, generation).</summary>
     TaskCheckpoint = 0x09,
 
-    /// <summary>Register: a page of an attempt's log. Subkey (task, generation and attempt, place in the ring of pages).</summary>
+    /// <summary>
+    /// A register with one page of an attempt's log. The subkey is (task, generation and attempt, index in the ring buffer of pages).
+    /// </summary>
     LogPage = 0x0A,
 
-    /// <summary>Register: whose child a workflow is, and what it was given. One per child.</summary>
+    /// <summary>A register with a child workflow's parent, and the outcomes that the parent passed to it. Each child has one.</summary>
     Lineage = 0x0B,
 
     /// <summary>
-    /// Register: a task was retried by hand. Subkey (task, generation, generations of its key and of the successes that count). Sorts
-    /// before the status, so that repair never brings the new generation without its key.
+    /// A register that records a manual retry of a task. The subkey is (task, generation, generations of its idempotency key and of the
+    /// first success that counts). It sorts before the status, so that repair never delivers the new generation without its idempotency
+    /// key.
     /// </summary>
     Reopened = 0x0C,
 
-    /// <summary>Register: whether a top-level workflow is paused. At most one.</summary>
+    /// <summary>A register that says whether a top-level workflow is paused. A workflow has at most one.</summary>
     Paused = 0x0D,
 
-    /// <summary>Register: what a schedule submits and when; an empty list once it is deleted. One per schedule.</summary>
+    /// <summary>A register with what a schedule submits and when. The payload is an empty array once the schedule is deleted.</summary>
     Schedule = 0x0E,
 
-    /// <summary>Register: how far a schedule has come. One per schedule, and copies with subkey (rank of the owner).</summary>
+    /// <summary>
+    /// A register with a schedule's progress through its occurrences. Each schedule has one, plus copies whose subkey is the rank of an
+    /// owner.
+    /// </summary>
     ScheduleProgress = 0x0F,
 
-    /// <summary>Register: who submitted the workflow, with what grants. At most one per workflow.</summary>
+    /// <summary>A register with the identity and grants of the submitter. A workflow has at most one.</summary>
     Submitter = 0x10,
 
-    /// <summary>Register: who cancelled the workflow. At most one per workflow.</summary>
+    /// <summary>A register with the identity of the caller that cancelled the workflow. A workflow has at most one.</summary>
     Canceller = 0x11,
 
-    /// <summary>Register, in the system bucket: a token that is refused. Subkey (its ID).</summary>
+    /// <summary>A register in the system bucket that records a revoked token. The subkey is the token's ID.</summary>
     TokenRevoked = 0x12,
 
-    /// <summary>Register, in the system bucket: the limits of a namespace. Subkey (hash of its name).</summary>
+    /// <summary>A register in the system bucket with the limits of a namespace. The subkey is the hash of the namespace's name.</summary>
     NamespaceLimits = 0x18,
 
-    /// <summary>Register: the past ticks that a schedule is to run. At most one per schedule.</summary>
+    /// <summary>A register with the range of past occurrences that a schedule must still run. A schedule has at most one.</summary>
     Backfill = 0x19,
 
-    /// <summary>Register: a triggered run that counts for a schedule's overlap policy; zero for none. Subkey (place).</summary>
+    /// <summary>
+    /// A register with a manually triggered run that counts for a schedule's overlap policy, or zero for none. The subkey is an index from
+    /// 0 to 15.
+    /// </summary>
     TriggeredRun = 0x1A,
 
-    /// <summary>Register, of a top-level workflow: whether an element that is a saga stays or rolls back. Subkey (saga).</summary>
+    /// <summary>
+    /// A register of a top-level workflow that says whether a nested saga is kept or rolled back. The subkey is the saga.
+    /// </summary>
     SagaVerdict = 0x1B,
 
-    /// <summary>Register, in the system bucket: the votes for a centre that a member has given and taken back. Subkey (voter).</summary>
+    /// <summary>
+    /// A register in the system bucket with the votes for a central scheduler that one member has cast and withdrawn. The subkey is the
+    /// voter.
+    /// </summary>
     Votes = 0x1C,
 
-    /// <summary>Register, in the system bucket: whether the cluster is paused, as it is after a restore. At most one.</summary>
+    /// <summary>A register in the system bucket that says whether the whole cluster is paused, as it is after a restore.</summary>
     ClusterPaused = 0x1D,
 
-    /// <summary>Register, in the system bucket: a cluster has stored work by itself. Subkey (the member that wrote it).</summary>
+    /// <summary>
+    /// A register in the system bucket that records that a cluster has stored work on its own, so that a later join with another cluster
+    /// can be detected. The subkey is the member that wrote it.
+    /// </summary>
     ClusterOrigin = 0x1E,
 
-    /// <summary>Register, in the system bucket: when clusters with separate origins became one. Subkey (how many origins).</summary>
+    /// <summary>
+    /// A register in the system bucket with the time at which separate clusters joined. The subkey is the number of origins.
+    /// </summary>
     ClustersJoined = 0x1F,
 
-    /// <summary>Register: the latest call with its key that was skipped in its favour. At most one per workflow.</summary>
+    /// <summary>
+    /// A register with the latest submission that was skipped because this workflow held its job key. A workflow has at most one.
+    /// </summary>
     SkippedCall = 0x20,
 
-    /// <summary>Register, of a continuation: what it has last seen of the workflow that it waits for. At most one.</summary>
+    /// <summary>
+    /// A register with the last state that a continuation has seen of the workflow that it waits for. A workflow has at most one.
+    /// </summary>
     AwaitedParent = 0x21,
 
-    /// <summary>Max register, of a workflow method's run: the last entry that a planner has found firm. Subkey (term, writer).</summary>
+    /// <summary>
+    /// A max register with the last journal entry of a workflow method's run that a planner has found committed (confirmed by a quorum).
+    /// The subkey is (term, writer).
+    /// </summary>
     FirmEntry = 0x22,
 
-    /// <summary>Register, in the system bucket: the pause of a pool or handler. Subkey (hash of namespace, hash of name).</summary>
+    /// <summary>
+    /// A register in the system bucket with the pause of a pool or handler. The subkey is (hash of namespace, hash of name).
+    /// </summary>
     PoolPaused = 0x23,
 
-    /// <summary>Register, of a schedule: its newest run, including manual runs.</summary>
+    /// <summary>A register with a schedule's newest run, including manual runs.</summary>
     LastRun = 0x24,
 
-    /// <summary>Max register, of a workflow method's run: a later run of its chain. Subkey (0 for the next, 1 for the newest).</summary>
+    /// <summary>
+    /// A max register that links a workflow method's run to a later run of its chain. The subkey is 0 for the next run and 1 for the
+    /// newest.
+    /// </summary>
     Successor = 0x25,
 
-    /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
+    /// <summary>The status of a task, which merges in the order of <see cref="TaskStatus"/>. The subkey is the task.</summary>
     Status = 0x41,
 
-    /// <summary>Presence, never removed: an attempt that ended without a result. Subkey (task, generation and attempt, executor).</summary>
+    /// <summary>
+    /// A set element, never removed, for an attempt that finished without a result. The subkey is (task, generation and attempt, executor).
+    /// </summary>
     AttemptEnd = 0x81,
 
-    /// <summary>Presence with a dot: a result. Subkey (task, writer, seq). At most <see cref="ResultValue.PerTaskMax"/> per task.</summary>
+    /// <summary>
+    /// A set element with one result of a task, tagged with its dot. The subkey is (task, writer, sequence number). A task keeps at most
+    /// <see cref="ResultValue.PerTaskMax"/> results.
+    /// </summary>
     Result = 0x82,
 
-    /// <summary>Presence: the results of other tasks that an attempt was given. Subkey (task, generation and attempt, hash of token and executor).</summary>
+    /// <summary>
+    /// A set element with the results of other tasks that an attempt received. The subkey is (task, generation and attempt, hash of token
+    /// and executor).
+    /// </summary>
     Inputs = 0x83,
 
-    /// <summary>Presence: an attempt that succeeded where a success was known already. Subkey (task, generation and attempt, executor).</summary>
+    /// <summary>
+    /// A set element for an attempt that succeeded when its task had already succeeded. The subkey is (task, generation and attempt,
+    /// executor).
+    /// </summary>
     Duplicate = 0x84,
 
-    /// <summary>Presence; a later write may be empty: the end of what a program wrote. Subkey (task, generation and attempt, executor).</summary>
+    /// <summary>
+    /// A set element with the end of a program's output, which a later write can empty. The subkey is (task, generation and attempt,
+    /// executor).
+    /// </summary>
     OutputTail = 0x85,
 
-    /// <summary>Presence: an end without a result that another end took the place of. Subkey (task, generation and attempt, executor).</summary>
+    /// <summary>
+    /// A set element for an unsuccessful outcome that another outcome replaced. The subkey is (task, generation and attempt, executor).
+    /// </summary>
     Displaced = 0x86,
 
-    /// <summary>Presence: the home of a task that another node took. Subkey (task, generation and attempt, executor).</summary>
+    /// <summary>
+    /// A set element with the preferred (home) node of a task that another node ran instead. The subkey is (task, generation and attempt,
+    /// executor).
+    /// </summary>
     Stolen = 0x87,
 
-    /// <summary>Presence: an event that was sent to a top-level workflow. Subkey (hash of name, hash of ID, stamp).</summary>
+    /// <summary>
+    /// A set element with a signal that was sent to a top-level workflow. The subkey is (hash of name, hash of ID, timestamp).
+    /// </summary>
     Event = 0x88,
 
-    /// <summary>Presence: a phase that the workflow entered. Subkey (generation, phase, cause): the greatest counts.</summary>
+    /// <summary>
+    /// A set element for a phase that the workflow has entered. The subkey is (generation, phase, cause), and the greatest subkey counts.
+    /// </summary>
     PhaseEntered = 0x89,
 
-    /// <summary>Presence, gone only with its workflow: a part of a <see cref="Blob"/>. Subkey (hash, hash, number of the part).</summary>
+    /// <summary>
+    /// A set element with one part of a <see cref="Blob"/>. It is normally removed only with its workflow. The subkey is (both halves of
+    /// the hash, index of the part).
+    /// </summary>
     Chunk = 0x8A,
 
-    /// <summary>Presence: a task's condition is false for certain values. Subkey (task, hash of what the condition reads).</summary>
+    /// <summary>
+    /// A set element that records that a task's condition is false for certain values. The subkey is (task, hash of the values that the
+    /// condition reads).
+    /// </summary>
     ConditionFalse = 0x8B,
 
-    /// <summary>Presence, of a top-level workflow: an event met a wait. Subkey (path of the wait, inverted stamp, round).</summary>
+    /// <summary>
+    /// A set element of a top-level workflow that records that a signal satisfied a wait. The subkey is (path of the wait, inverted
+    /// timestamp, round).
+    /// </summary>
     EventUsed = 0x8C,
 
-    /// <summary>Presence, of a top-level workflow: what somebody did by hand. Subkey (hash of the request's ID).</summary>
+    /// <summary>
+    /// A set element of a top-level workflow that records a manual action, such as a retry. The subkey begins with the hash of the
+    /// request's ID.
+    /// </summary>
     Intervention = 0x8D,
 
     /// <summary>
-    /// Presence: an attempt succeeded and its task went on, with a round or a child. Subkey (task, generation and attempt, executor).
+    /// A set element for an attempt that succeeded but didn't finish its task, because another round or a child followed. The subkey is
+    /// (task, generation and attempt, executor).
     /// </summary>
     AttemptPassed = 0x8E,
 
     /// <summary>
-    /// Presence, of a top-level workflow: a fact about an effect or its undo. Subkey (saga, effect's key, hash of the fact).
+    /// A set element of a top-level workflow with a fact about a task's effect or its compensation. The subkey is (saga, the effect's
+    /// idempotency key, hash of the fact).
     /// </summary>
     Effect = 0x8F,
 
     /// <summary>
-    /// Presence, of a top-level workflow: the rollback of an element cannot be called off any more. Subkey (saga, cause).
+    /// A set element of a top-level workflow that records that a nested saga's rollback can no longer be called off. The subkey is (saga,
+    /// cause).
     /// </summary>
     RollbackBegun = 0x90,
 
-    /// <summary>Presence, of a continuation: it waits for its parent no longer. At most one.</summary>
+    /// <summary>A set element that records that a continuation no longer waits for its parent. A workflow has at most one.</summary>
     Released = 0x91,
 
-    /// <summary>Presence: the job that reports the workflow's failure is stored. Subkey (generation of the workflow).</summary>
+    /// <summary>
+    /// A set element that records that the job for the workflow's failure handler has been stored. The subkey is the workflow's generation.
+    /// </summary>
     FailureReported = 0x92,
 
-    /// <summary>Presence, of a workflow method's run: a planner has asked to decide for it. Subkey (round, planner).</summary>
+    /// <summary>
+    /// A set element of a workflow method's run with a Paxos term, in which a planner has asked to lead the run. The subkey is (round,
+    /// planner).
+    /// </summary>
     Term = 0x93,
 
-    /// <summary>Presence, of a workflow method's run: an entry of its journal. Subkey (number, ID).</summary>
+    /// <summary>A set element with one entry of the journal of a workflow method's run. The subkey is (number, ID).</summary>
     JournalEntry = 0x94,
 
-    /// <summary>Presence, of a workflow method's run: it is to end without its code. Subkey (generation, 1 if a fork was known).</summary>
+    /// <summary>
+    /// A set element that records that a workflow method's run must finish without running its code again. The subkey is (generation, 1 if
+    /// a fork was known).
+    /// </summary>
     ForcedCancel = 0x95,
 
-    /// <summary>Presence, of a top-level workflow: the history of a method in its tree has forked. Subkey (ID of that child).</summary>
+    /// <summary>
+    /// A set element of a top-level workflow that records that the history of a workflow method in its tree has forked. The subkey is that
+    /// child's ID.
+    /// </summary>
     ChildForked = 0x96,
 }
 
-/// <summary>How two values of one cell become one.</summary>
+/// <summary>Specifies how two values of the same cell are merged.</summary>
 public enum CellMerge : byte
 {
-    /// <summary>The later stamp wins.</summary>
+    /// <summary>The value with the later timestamp wins.</summary>
     Register = 0,
 
-    /// <summary>The order of <see cref="TaskStatus"/>.</summary>
+    /// <summary>The greater value in the order of <see cref="TaskStatus"/> wins.</summary>
     Status = 1,
 
-    /// <summary>An element of a set: there or removed. Equal keys are equal elements.</summary>
+    /// <summary>The cell is an element of a set, and is either present or absent. Cells with equal keys are the same element.</summary>
     Presence = 2,
 }
 
-/// <summary>The place of a cell within its workflow and kind; unused numbers are zero.</summary>
+/// <summary>
+/// Distinguishes the cells of one kind within a workflow. Each <see cref="CellKind"/> defines the meaning of the three numbers, and unused
+/// numbers are zero.
+/// </summary>
 public readonly record struct Subkey(ulong A, ulong B = 0, ulong C = 0) : IComparable<Subkey>
 {
     /// <summary>Orders by A, B, C.</summary>
@@ -226,13 +320,13 @@ public readonly record struct Subkey(ulong A, ulong B = 0, ulong C = 0) : ICompa
     public static bool operator >=(Subkey left, Subkey right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>The identity of a cell. Its bucket follows from the workflow's place.</summary>
+/// <summary>Identifies a cell by its workflow, kind and subkey. The workflow's ID also determines the cell's bucket.</summary>
 public readonly record struct CellKey(WorkflowId Workflow, CellKind Kind, Subkey Subkey) : IComparable<CellKey>
 {
-    /// <summary>How two values under this key merge.</summary>
+    /// <summary>The rule by which two values under this key are merged.</summary>
     public CellMerge Merge => (CellMerge)((byte)Kind >> 6);
 
-    /// <summary>A hash of the key, the same on every node.</summary>
+    /// <summary>A hash of the key that is the same on every node.</summary>
     public ulong Hash
     {
         get

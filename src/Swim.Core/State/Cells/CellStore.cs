@@ -13,15 +13,30 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The buckets of one node and the record that this turn appends to the log. Own writes and received ones go into one record, the
-/// atomic unit on disk, which is cut between two inputs or plans, and after a removal. A context advances only in the record that
-/// applies the cells.
+/// Holds all replicated state of one node, as buckets of cells, and keeps the write-ahead log in step with that state. Every local write,
+/// every frame (batch of cells) from another node and every deletion goes through this class. At startup, it rebuilds the buckets from the
+/// checkpoint and the log.
 /// </summary>
+/// <remarks>
+/// A change is applied to memory at once, and is added to the open log record. <c>Commit</c> hands that record to the host at the end of
+/// the turn. A record is the atomic unit on disk, and is closed early only between two inputs or plans, or after a removal.
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>A bucket's causal context (the set of writes seen) advances only in the record that contains the corresponding cells.</item>
+/// <item>This node never uses a dot (writer ID and sequence number) twice, even after it has dropped a bucket.</item>
+/// <item>Replaying the log produces the state that was in memory.</item>
+/// </list>
+/// </remarks>
 internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = null)
 {
+    // The longest range of writes beyond a gap that one frame can add to a causal context.
     private const ulong GapSpanMax = 4_096;
     private const int MetaFields = 5;
+
+    // The submission time of each workflow that has been quarantined since startup. It distinguishes uses of the same ID.
     private readonly Dictionary<WorkflowId, HlcTimestamp> _quarantinedUses = [];
+
+    // The same buckets as in `_buckets`, for lookups in constant time.
     private readonly Bucket?[] _byNumber = new Bucket?[Swim.Core.Primitives.Buckets.CountOfAll];
     private readonly SortedList<int, Bucket> _buckets = [];
     private readonly OpenRecord _record = new();
@@ -31,54 +46,56 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     private readonly RollbackWatch _rollback = new();
     private readonly ChangedWorkflows _changed = new();
 
-    // Buckets whose state is not in the newest checkpoint.
+    // The buckets that have changed since the last checkpoint began.
     private readonly HashSet<int> _unsaved = [];
+
+    // The buckets of which recovery couldn't read some state.
     private readonly SortedSet<int> _damaged = [];
     private bool _isAllDamaged;
     private List<(Cell Before, Cell After)> _flips = [];
 
-    /// <summary>The writer id of this node's dots.</summary>
+    /// <summary>The writer ID in the dots of this node's writes, or 0 until the node has one.</summary>
     public ulong Writer { get; private set; }
 
-    /// <summary>The buckets that hold something, ascending.</summary>
+    /// <summary>The buckets that have any state, in ascending order.</summary>
     public IEnumerable<Bucket> Buckets => _buckets.Values;
 
-    /// <summary>Those of them that hold workflows, ascending.</summary>
+    /// <summary>All buckets except the system bucket, in ascending order.</summary>
     public IEnumerable<Bucket> WorkflowBuckets => _buckets.Values.Where(static bucket => bucket.Number != Swim.Core.Primitives.Buckets.System);
 
-    /// <summary>Told of each workflow before its first cell is put; not of those of the system bucket.</summary>
+    /// <summary>Called for each workflow before its first cell is stored, except in the system bucket.</summary>
     public Action<WorkflowCells>? Opened { get; set; }
 
-    /// <summary>Told of each cell of this node's own before it is put.</summary>
+    /// <summary>Called for each local write before it is applied.</summary>
     internal Action<Cell>? Writing { get; set; }
 
-    /// <summary>Told of each frame before it is merged.</summary>
+    /// <summary>Called for each frame before it is merged.</summary>
     internal Action<DeltaFrame>? Merging { get; set; }
 
-    /// <summary>Makes a record of what was written so far, and spreads it.</summary>
+    /// <summary>Closes the open log record early and replicates its writes. The replicator supplies this callback.</summary>
     internal Action? Cut { private get; set; }
 
-    /// <summary>How often a bucket was opened since the start: with the same number the same ones are held, or fewer.</summary>
+    /// <summary>The number of buckets created since startup. While this value is unchanged, the store has gained no bucket.</summary>
     public long OpenedCount { get; private set; }
 
-    /// <summary>How many workflows were quarantined since the start.</summary>
+    /// <summary>The number of workflows quarantined since startup.</summary>
     public long SetAsideCount { get; private set; }
 
-    /// <summary>How many cells are held.</summary>
+    /// <summary>The number of stored cells, including archived cells.</summary>
     public long CellCount => _buckets.Values.Sum(static bucket => (long)bucket.CellCount);
 
-    /// <summary>What this call may still plan.</summary>
+    /// <summary>The work budget of the current turn.</summary>
     public CallBudget Budget => Commons.Budget;
 
-    /// <summary>What its buckets share.</summary>
+    /// <summary>The resources that all buckets share.</summary>
     public Commons Commons { get; } = commons ?? new();
 
     public HistoryFiles History => Commons.History;
 
-    /// <summary>Reads packs while the log is opened.</summary>
+    /// <summary>Reads archived workflows synchronously while the log is replayed.</summary>
     public PackRecovery Packs { get => field ??= new PackRecovery(Commons, null); private set; }
 
-    /// <summary>Takes in what a log holds.</summary>
+    /// <summary>The callbacks through which the log replays its checkpoint and records into this store.</summary>
     public LogReceiver Receiver => new((_, record) => Recover(record))
     {
         OnMeta = RecoverMeta,
@@ -87,21 +104,24 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         OnAllDamaged = LoseAll,
     };
 
-    /// <summary>Stamps this node's writes.</summary>
+    /// <summary>The clock that issues the timestamps of this node's writes.</summary>
     public HybridLogicalClock Clock => clock;
 
-    /// <summary>What is being worked on.</summary>
+    /// <summary>Tracks the workflow that the core is working on, so that a hang or crash can be attributed to it.</summary>
     public InHand InHand => Commons.InHand;
 
-    /// <summary>What its system bucket tells.</summary>
+    /// <summary>The cluster-wide state in the system bucket.</summary>
     public SystemBucket System => field ??= new SystemBucket(this);
 
-    /// <summary>The task's name within the workflow; its index where the definition is not here.</summary>
+    /// <summary>Returns a task's name, or its index if the workflow's definition isn't available.</summary>
     public string NameOf(WorkflowId workflow, int task) => Find(workflow)?.Definition is { } definition && task < definition.Tasks.Count
         ? definition.Tasks[task].Id
         : task.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>True while every member frees old schedule versions. False during replay: the log may be of any release.</summary>
+    /// <summary>
+    /// True while every member discards the chunks of old schedule versions. It is false during replay, because any release may have
+    /// written the log.
+    /// </summary>
     public bool FreesSchedules
     {
         get;
@@ -114,7 +134,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         }
     }
 
-    /// <summary>Writes under a new id from now on.</summary>
+    /// <summary>Switches to a new writer ID for all further writes.</summary>
     public void UseWriter(ulong writerId)
     {
         Invariant.Holds(writerId != 0, "a writer ID is not zero");
@@ -125,55 +145,64 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         _writerChanged = true;
     }
 
-    /// <summary>The writer ids known.</summary>
+    /// <summary>The writer IDs of all nodes that this node knows of.</summary>
     public Writers Writers { get; } = new();
 
+    /// <summary>The members that may have voted on workflow method journals. The list is stored in the log, but isn't replicated.</summary>
     public VoterRoll Roll { get; private set; } = VoterRoll.Empty;
 
-    /// <summary>Replaces the roll of voters. The next record has it.</summary>
+    /// <summary>Replaces the list of possible voters. The next log record stores it.</summary>
     public void Keep(VoterRoll roll)
     {
         if (!roll.SameAs(Roll)) _record.Roll = Roll = roll;
     }
 
-    /// <summary>True where this node wrote and gave all of it away: it may have left since, and others have forgotten under which id it wrote.</summary>
+    /// <summary>
+    /// True if this node has written cells, but has since handed off all buckets. It may have left the cluster in the meantime, so other
+    /// nodes may no longer know its writer ID.
+    /// </summary>
     public bool HasGivenAllAway => !_lastOwn.IsEmpty && !WorkflowBuckets.Any(static bucket => bucket.IsInUse);
 
-    /// <summary>The bucket, or null while it holds nothing.</summary>
+    /// <summary>Returns a bucket, or null if the bucket has no state.</summary>
     public Bucket? Find(int bucket) => (uint)bucket < _byNumber.Length ? _byNumber[bucket] : null;
 
-    /// <summary>What canonical bytes say; null where this version cannot read them.</summary>
+    /// <summary>Parses a canonical workflow definition, using the cache. Returns null if this version can't parse it.</summary>
     public WorkflowDefinition? Read(ReadOnlyMemory<byte> canonical) => Commons.Definitions.Of(canonical);
 
-    /// <summary>The cells of a workflow, or null.</summary>
+    /// <summary>Returns the cells of a workflow, or null if the workflow isn't in memory.</summary>
     public WorkflowCells? Find(WorkflowId workflow) => Find(Swim.Core.Primitives.Buckets.BucketOf(workflow.Place))?.Find(workflow);
 
     /// <summary>
-    /// True, once, when another node has seen writes of this node that it knows nothing of: its disk is older than it was, and the numbers of new
-    /// writes may be taken.
+    /// Returns true, once, after another node has reported writes of this node that this node doesn't have. Its disk has then been rolled
+    /// back to an older state, and its next sequence numbers may already be in use.
     /// </summary>
     public bool TakeRollback() => !_record.HasOwn && _rollback.Take();
 
-    /// <summary>True while <see cref="TakeChanged"/> has something to give.</summary>
+    /// <summary>True if <see cref="TakeChanged"/> would return any workflow.</summary>
     public bool HasChanged => !_changed.IsEmpty;
 
-    /// <summary>True where the system bucket has changed in the open record.</summary>
+    /// <summary>True if the open log record changes the system bucket.</summary>
     public bool HasSystemNews => _record.TellsOf(Swim.Core.Primitives.Buckets.System);
 
-    /// <summary>Between two inputs or plans: a record with more buckets than it can name would, if damaged, cast doubt on all.</summary>
+    /// <summary>
+    /// Closes the open log record if it changes almost as many buckets as its header can list. If a larger record were damaged, all buckets
+    /// would count as damaged. Call this method only between two inputs or plans.
+    /// </summary>
     public void CutIfWide()
     {
-        // The next step may write in its own bucket and in the system's.
+        // The next step may write to both its own bucket and the system bucket.
         if (_record.BucketCount >= TouchedBuckets.NamedMax - 1) Cut?.Invoke();
     }
 
-    /// <summary>Adds the workflows changed since the last call, in no order.</summary>
+    /// <summary>Adds the workflows that have changed since the last call to the list, in no particular order.</summary>
     public void TakeChanged(List<WorkflowId> into) => _changed.Take(into);
 
-    /// <summary>How many results did not stay, since their task had all that are kept.</summary>
+    /// <summary>The number of results that were discarded because their task already had the maximum number.</summary>
     public long CappedCount => _buckets.Values.Sum(static bucket => bucket.CappedCount);
 
-    /// <summary>The ends of tasks that others displaced since the last call.</summary>
+    /// <summary>
+    /// Returns the old and new status cells of the finished tasks whose outcome a merge has replaced since the last call.
+    /// </summary>
     public IReadOnlyList<(Cell Before, Cell After)> TakeFlips()
     {
         if (_flips.Count == 0) return [];
@@ -182,10 +211,10 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         return flips;
     }
 
-    /// <summary>True when some state on the disk could not be read: this node no longer knows all that it wrote.</summary>
+    /// <summary>True if some state on disk couldn't be read, so this node no longer knows everything that it has written.</summary>
     public bool IsDamaged => _isAllDamaged || _damaged.Count > 0;
 
-    /// <summary>The buckets changed since the last checkpoint began; from now on they count as saved.</summary>
+    /// <summary>Returns the buckets that have changed since the last checkpoint began, and marks them as clean.</summary>
     public SortedSet<int> TakeUnsaved()
     {
         SortedSet<int> unsaved = [.. _unsaved, .. History.ChangedBuckets];
@@ -194,17 +223,17 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         return unsaved;
     }
 
-    /// <summary>These buckets were not saved after all.</summary>
+    /// <summary>Marks buckets as changed, so that the next checkpoint saves them.</summary>
     public void ReturnUnsaved(IEnumerable<int> buckets) => _unsaved.UnionWith(buckets);
 
-    /// <summary>Writes a cell of this node's own under a fresh dot.</summary>
+    /// <summary>Writes a cell on this node, and returns the new dot of that write.</summary>
     public Dot Write(NodeId self, HlcTimestamp stamp, CellKey key, byte[] payload)
     {
         var bucket = Open(Swim.Core.Primitives.Buckets.BucketOf(key.Workflow.Place));
         return Write(bucket, new Cell(key, stamp, self, NextDot(bucket), payload));
     }
 
-    /// <summary>Writes a cell whose key depends on its dot.</summary>
+    /// <summary>Writes a cell that is created from its own dot, such as a result, whose key contains the dot.</summary>
     public Dot Write(NodeId self, HlcTimestamp stamp, Func<Dot, Cell> make, int number)
     {
         var bucket = Open(number);
@@ -221,20 +250,20 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     }
 
     /// <summary>
-    /// Merges a frame whose cells were checked; it becomes part of this call's record unless nothing in it is new. A push advances
-    /// the context by its writes, a repair frame by its whole context. True when something was new.
+    /// Merges a frame whose cells have been validated, and adds whatever was new to the open log record. A push adds its range of writes to
+    /// the causal context, and a repair frame adds the sender's whole context. Returns true if anything was new.
     /// </summary>
     public bool Merge(DeltaFrame frame)
     {
         var bucket = Open(frame.Bucket);
         Writers.Note(frame);
         _rollback.Look(frame, Writer, Math.Max(bucket.Context.SeenUpTo(Writer), _lastOwn.Of(Writer, frame.Bucket)) + 1);
-        // The news of lost writes and the next writer ID must be one record, without writes under the old one.
+        // The record that reveals this node's lost writes must also store its next writer ID, and must have no writes under the old ID.
         if (_rollback.IsSeen && _record.HasOwn) Cut?.Invoke();
         Merging?.Invoke(frame);
         var applied = Apply(bucket, frame.Cells);
         var seen = bucket.Context.SeenUpTo(frame.Writer);
-        // Writes beyond a gap are kept one by one; a frame that claims very many is left to repair, which closes the gap.
+        // A context stores writes beyond a gap one by one. A very long range is therefore left to repair, which closes the gap.
         var isTakenIn = frame.Writer != 0 && seen < frame.SeqTo && (frame.SeqFrom <= seen + 1 || frame.SeqTo - frame.SeqFrom < GapSpanMax);
         var advances = isTakenIn && bucket.Context.AddRange(frame.Writer, frame.SeqFrom, frame.SeqTo);
         var learns = frame.Context is not null && bucket.Context.Merge(frame.Context);
@@ -245,8 +274,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     }
 
     /// <summary>
-    /// Forgets something of a bucket. A removal ends the open record at once. Waiting for the first conflicting cell instead could
-    /// split writes that belong together, such as a child and the status of the task that starts it.
+    /// Applies a purge to a bucket, and logs it. Replay applies a record's cells before its removals, so a removal closes the open record
+    /// at once. Waiting for the first conflicting cell instead could split writes that belong together, such as a child and the status of
+    /// the task that starts it.
     /// </summary>
     public void Forget(Forgetting forgetting)
     {
@@ -261,7 +291,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         if (_record.HasRemoval) Cut?.Invoke();
     }
 
-    /// <summary>Drops all that was derived from a workflow, as if its cells had just arrived. The log stays as it is.</summary>
+    /// <summary>
+    /// Discards all state that was derived from a workflow, as if its cells had just arrived. Nothing is written to the log.
+    /// </summary>
     internal void Reload(WorkflowCells workflow)
     {
         var bucket = workflow.Home!;
@@ -270,19 +302,20 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         foreach (var cell in cells) Apply(bucket, cell, isOwn: false);
     }
 
-    /// <summary>True where an earlier use of the workflow's key has been quarantined here since the start.</summary>
+    /// <summary>Returns true if a different use of the workflow's ID has been quarantined on this node since startup.</summary>
     internal bool FollowsQuarantined(WorkflowCells cells) => _quarantinedUses.TryGetValue(cells.Id, out var old) && old != cells.Created;
 
-    /// <summary>True where any use of this ID was quarantined since the start.</summary>
+    /// <summary>Returns true if any use of this ID has been quarantined on this node since startup.</summary>
     internal bool HasQuarantined(WorkflowId id) => _quarantinedUses.ContainsKey(id);
 
-    /// <summary>Drops tombstones because workflows with the same IDs are about to be stored.</summary>
+    /// <summary>Drops tombstones because new workflows with the same IDs are about to be stored.</summary>
     public void DropOutlived(int bucket, IReadOnlyList<WorkflowId> workflows) =>
         Forget(new Forgetting(bucket, HlcTimestamp.Zero, workflows, []));
 
     /// <summary>
-    /// Drops all cells of a bucket and what was seen of it, in the record of this call; others must hold them. Nothing of it may be
-    /// part of the record already: see <see cref="CanDrop"/>. The number of this node's last write in it is kept for ever.
+    /// Drops a bucket's cells and causal context after other nodes have taken them over, and logs the drop. The open record must not change
+    /// the bucket already (see <see cref="CanDrop"/>). The sequence number of this node's last write to the bucket is kept, so that it is
+    /// never reused.
     /// </summary>
     public void Drop(int number)
     {
@@ -292,15 +325,15 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         _unsaved.Add(number);
     }
 
-    /// <summary>True when nothing of the bucket was written or received in this call.</summary>
+    /// <summary>Returns true if the open log record doesn't change the bucket.</summary>
     public bool CanDrop(int number) => !_record.TellsOf(number);
 
-    /// <summary>True when this node wrote in the bucket before it dropped it, and has not learned of those writes again.</summary>
+    /// <summary>Returns true if this node wrote to the bucket before dropping it, and hasn't received those writes back.</summary>
     public bool HasForgottenWrites(int number) =>
         _lastOwn.Of(Writer, number) > (Find(number)?.Context.SeenUpTo(Writer) ?? 0);
 
     /// <summary>
-    /// Some cells of the bucket are lost, so nothing counts as seen there any more. This node's writes are numbered on, as after a drop.
+    /// Clears a bucket's causal context after some of its cells were lost. This node's sequence numbers continue, as they do after a drop.
     /// </summary>
     public void LoseKnowledgeOf(Bucket bucket)
     {
@@ -309,10 +342,10 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         _unsaved.Add(bucket.Number);
     }
 
-    /// <summary>The next record asks the log for a checkpoint, and is made even if nothing has changed.</summary>
+    /// <summary>Makes the next log record request a checkpoint. That record is written even if nothing has changed.</summary>
     public void AskForCheckpoint() => _wantsCheckpoint = true;
 
-    /// <summary>Takes note of the history files in a directory; before its log is opened.</summary>
+    /// <summary>Registers the history files in a data directory. Call this method before opening the log.</summary>
     public void ReadHistoryFrom(IDisk disk)
     {
         var files = new HistoryDisk(disk, Commons.Shares.OfPackCache);
@@ -320,18 +353,24 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         Packs = new PackRecovery(Commons, files);
     }
 
-    /// <summary>The damaged buckets whose index the checkpoint did not give, each opened; before <see cref="EndReadingHistory"/>.</summary>
+    /// <summary>
+    /// Opens and returns the damaged buckets whose archive index the checkpoint didn't supply. Call this method before
+    /// <see cref="EndReadingHistory"/>.
+    /// </summary>
     public IEnumerable<Bucket> OpenUnindexed() => _damaged.Except(Packs.Indexed).Select(Open);
 
-    /// <summary>The log was opened: from now on packs are read by jobs.</summary>
+    /// <summary>Ends synchronous reading of history files after the log has been opened. From now on, background jobs read them.</summary>
     public void EndReadingHistory()
     {
         Packs = new PackRecovery(Commons, null);
-        // The packs that the replay has loaded and not changed leave in a moment. The next start needs them again, until a checkpoint.
+        // The entries that the replay has loaded but not changed are about to be unloaded. Until the next checkpoint, another restart would
+        // load them again, so they count as freed memory.
         History.FreedBytes += History.Loaded.Where(pack => Find(pack.Address.Bucket)?.IsLoaded(pack) == true).Sum(static pack => pack.HeldBytes);
     }
 
-    /// <summary>Takes in what a checkpoint says of the node.</summary>
+    /// <summary>
+    /// Restores the node-wide state that <see cref="EncodeMeta"/> wrote to a checkpoint. Older checkpoints don't have the last two fields.
+    /// </summary>
     public void RecoverMeta(ReadOnlyMemory<byte> meta)
     {
         var reader = new MessagePackReader(meta);
@@ -344,8 +383,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     }
 
     /// <summary>
-    /// What a checkpoint says of the node: <c>[writer, latest stamp, [bucket, last own write, ...], bound of stamps, roll]</c>, the third of the buckets that were
-    /// dropped. The stamp of an overwritten cell is nowhere else once the log's files before the checkpoint are gone.
+    /// Encodes the node-wide state for a checkpoint: <c>[writer, latest timestamp, [bucket, last local write, …], timestamp bound,
+    /// voters]</c>. The third field covers dropped buckets. The latest timestamp is needed because an overwritten cell's timestamp is
+    /// stored nowhere else once the old log files are deleted.
     /// </summary>
     public byte[] EncodeMeta()
     {
@@ -361,7 +401,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Takes in the state of one bucket from a checkpoint.</summary>
+    /// <summary>Restores the state of one bucket from a checkpoint.</summary>
     public void RecoverBlock(ReadOnlyMemory<byte> block)
     {
         var reader = new MessagePackReader(block);
@@ -373,12 +413,14 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         clock.Restore(Open(frame.Bucket).Forgotten.Floor);
         if (frame.Context is not null) Packs.ReadIndex(ref reader, Open(frame.Bucket));
         EndRecovery();
+
+        // Merging has marked the bucket as changed, but state that comes from the checkpoint needn't be saved again.
         if (!wasUnsaved && !IsPossiblyDamaged(frame.Bucket)) _unsaved.Remove(frame.Bucket);
     }
 
     /// <summary>
-    /// State of a bucket on the disk is lost. What the log still tells of it are cells; which writes those complete nobody knows
-    /// any more, so its context is empty until a peer gives cells and context together.
+    /// Records that some of a bucket's state on disk is lost. Recovery still merges the cells that it can read, but can't tell which writes
+    /// are missing. So the causal context stays empty until a peer supplies cells and context together.
     /// </summary>
     public void LoseBlock(int bucket)
     {
@@ -387,7 +429,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         Find(bucket)?.LoseKnowledge();
     }
 
-    /// <summary>As above, for every bucket there may be.</summary>
+    /// <summary>Records that state of unknown buckets is lost, and treats every bucket as damaged.</summary>
     public void LoseAll()
     {
         _isAllDamaged = true;
@@ -395,7 +437,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         foreach (var bucket in _buckets.Values) bucket.LoseKnowledge();
     }
 
-    /// <summary>Takes in one record of the log.</summary>
+    /// <summary>Replays one log record: first the dropped buckets, then the frames, and then the purges.</summary>
     public void Recover(ReadOnlyMemory<byte> record)
     {
         var reader = new MessagePackReader(record);
@@ -413,7 +455,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     }
 
     /// <summary>
-    /// Appends the open record, if it changed anything, and gives this node's own frames, to be pushed.
+    /// Closes the open log record and adds it to the outbox, unless nothing has changed. Returns the frames with this node's own writes,
+    /// which the caller pushes to the other owners.
     /// </summary>
     public IReadOnlyList<DeltaFrame> Commit(Outbox outbox)
     {
@@ -427,7 +470,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     private void Become(ulong writerId) => Writers.Note(Writer = writerId);
 
-    // What the disk itself told of this node's writes is no news from others.
+    // Replay uses the normal merge path, so its side effects must be discarded. In particular, this node's own writes from its disk aren't
+    // a sign of a rollback.
     private void EndRecovery()
     {
         _rollback.Take();
@@ -437,11 +481,11 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     private bool IsPossiblyDamaged(int bucket) => _isAllDamaged || _damaged.Contains(bucket);
 
-    // Where the state of a bucket is lost, so is the knowledge that a floor stands for.
+    // A damaged bucket gets no low-water mark, because the mark claims that the replica knows all earlier workflows.
     private void Recover(Forgetting forgetting)
     {
         Packs.LoadAt(Find(forgetting.Bucket), forgetting.Dropped.Concat(forgetting.SetAside).Select(static id => id.Place));
-        // Otherwise a floor that a wrong clock has raised would lie above this node's next submissions.
+        // Otherwise, a low-water mark that a wrong clock has raised would be later than this node's next submissions.
         clock.Restore(forgetting.Floor);
         Apply(IsPossiblyDamaged(forgetting.Bucket) ? forgetting with { Floor = HlcTimestamp.Zero } : forgetting);
     }
@@ -456,7 +500,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
             if (bucket.Take(id) is { } cells) bucket.Forgotten.SetAside(cells.All);
         }
 
-        // A replay brings back old schedule versions, which would keep their writers from being retired again.
+        // A replay brings back old schedule versions, whose cells would prevent their writers from being retired again.
         foreach (var (writer, _) in forgetting.Retired)
         {
             foreach (var cells in bucket.Workflows) FreeOldVersions(cells, writer);
@@ -473,7 +517,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         Merge(IsPossiblyDamaged(frame.Bucket) ? DeltaFrame.Repair(frame.Bucket, frame.Cells, null) : frame);
     }
 
-    // Whatever was merged of the bucket so far, from a checkpoint too, is of before, or is told again by a later record.
+    // Anything merged into the bucket so far, even from a checkpoint, either predates the drop or is repeated by a later record.
     private void RecoverDrops(ref MessagePackReader reader)
     {
         for (var left = reader.ReadArrayHeader() / 2; left > 0; left--)
@@ -484,7 +528,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         }
     }
 
-    // Gives the number of the last own write of the bucket, or what is known of it otherwise where that is more.
+    // Removes a bucket from memory. Returns the highest known sequence number of this node's writes to it.
     private ulong Clear(int number, ulong known)
     {
         var bucket = Open(number);
@@ -492,16 +536,16 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         _buckets.Remove(number);
         _byNumber[number] = null;
         bucket.Leave();
-        // What was found and belongs to nobody is not handed over, and not lost either.
+        // Quarantined cells aren't handed off to another node, so they must survive the drop.
         if (bucket.Forgotten.Aside.Count > 0) Open(number).Forgotten.SetAside(bucket.Forgotten.Aside);
         _changed.Forget(number);
-        // Schedules have no follower that would tell their clock.
+        // A schedule has no observer that would notify the schedule clock of its removal.
         foreach (var cells in bucket.Workflows.Where(static cells => ScheduleVersions.IsSchedule(cells.Id))) _changed.Add(cells.Id);
         _lastOwn.Keep(Writer, number, last);
         return _lastOwn.Of(Writer, number);
     }
 
-    // After a drop the numbers go on; until the others tell of the writes before, they lie beyond a gap.
+    // Sequence numbers continue after a drop. New writes are then beyond a gap until other nodes send the earlier writes back.
     private Dot NextDot(Bucket bucket)
     {
         Invariant.Holds(Writer != 0, "a node writes only once it has a writer ID");
@@ -523,7 +567,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         };
     }
 
-    // This isn't logged, so a restart needs the memory again until the next checkpoint.
+    // This removal isn't logged, so a restart needs the memory again until the next checkpoint.
     private void FreeOldVersions(WorkflowCells cells, ulong? writer = null)
     {
         if (ScheduleVersions.CurrentOf(cells) is not { } version) return;
@@ -536,7 +580,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         }
     }
 
-    // Those that were news; the same list where all were.
+    // Returns the cells that changed the bucket. If all of them did, returns the same list to avoid a copy.
     private IReadOnlyList<Cell> Apply(Bucket bucket, IReadOnlyList<Cell> cells)
     {
         var count = 0;

@@ -1,14 +1,20 @@
 namespace Swim.Core.Cells;
 
-/// <summary>What somebody derives from the cells of one workflow: kept beside them, and told of each that changes.</summary>
+/// <summary>
+/// Observes the cells of one workflow. State that is derived from the cells, such as task states, implements this interface to stay current
+/// as each cell changes.
+/// </summary>
 internal interface ICellFollower
 {
-    /// <summary>A cell under that key was put or taken out.</summary>
+    /// <summary>Called after the cell with this key has been stored or removed.</summary>
     void OnCell(in CellKey key);
 
-    /// <summary>The cells keep their submission as objects from now on, until they are told to rest.</summary>
+    /// <summary>
+    /// Called when the workflow has decoded its submission. The decoded objects stay in memory until <c>WorkflowCells.DropDecodedState</c>
+    /// is called.
+    /// </summary>
     void OnDecoded();
 
-    /// <summary>The cells are held here no longer, and that many bytes count as free.</summary>
+    /// <summary>Called after the workflow has been removed from its bucket, with the amount of memory that now counts as free.</summary>
     void OnTaken(long freedBytes);
 }

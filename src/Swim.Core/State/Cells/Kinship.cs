@@ -5,26 +5,36 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Whether a lineage can be true. One that cannot is merged all the same, so that replicas converge, but nothing follows it. So every walk
-/// through a tree ends, and finds the tasks that it is told of.
+/// Checks that a child workflow's lineage (its links to its parent and root) is plausible. An invalid lineage is still merged, so that
+/// replicas converge, but its links are never followed. Every traversal of a workflow tree therefore terminates, and finds the tasks that
+/// the links name.
 /// </summary>
 internal static class Kinship
 {
-    /// <summary>More than documents and returned workflows can nest together, and far less than a stack holds.</summary>
+    /// <summary>
+    /// The maximum depth of a tree. It is more than documents and returned workflows can nest together, and far less than would overflow
+    /// the stack.
+    /// </summary>
     public const int DepthMax = 256;
 
-    /// <summary>True where a workflow with that ID and definition can have that lineage, or none.</summary>
+    /// <summary>
+    /// Returns true if a workflow with this ID and definition can have this lineage. Only a child's definition has a <c>Group</c>, only a
+    /// compensation has <c>Covers</c>, and a child's ID is derived from its parent's.
+    /// </summary>
     public static bool Fits(WorkflowId id, WorkflowDefinition definition, Lineage? lineage) => lineage is null
         ? definition.Group is null
         : definition.Group is { } group
             && (group.Kind == GroupKind.Undo) == (lineage.Covers != 0)
             && id.Place == Lineage.PlaceOf(lineage.Parent, lineage.Task, lineage.Round);
 
-    /// <summary>True where the parent has the task, stands in the same tree, and is not its own ancestor.</summary>
+    /// <summary>Returns true if the parent has the task that the lineage names, is in the same tree, and isn't its own ancestor.</summary>
     public static bool MayDescend(Lineage lineage, WorkflowCells parent) =>
         lineage.Task < parent.Definition!.Tasks.Count && lineage.Root == parent.RootId && !IsTooDeep(parent);
 
-    /// <summary>True where it has more ancestors than can be, as in a circle. Reads no definition.</summary>
+    /// <summary>
+    /// Returns true if the workflow has more ancestors than is possible, which happens if they form a cycle. This method parses no
+    /// definition.
+    /// </summary>
     public static bool IsTooDeep(WorkflowCells? cells)
     {
         for (var depth = 1; cells?.Lineage is { } lineage; depth++)

@@ -3,60 +3,72 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Cells;
 
-/// <content>Its place in a tree of workflows, its phases and its events.</content>
+/// <content>
+/// The part of <c>WorkflowCells</c> that tracks the workflow's position in a tree of parent and child workflows, its phase, and its
+/// signals. These values are cached as the cells arrive.
+/// </content>
 public sealed partial class WorkflowCells
 {
-    // One reference for all of it: most workflows have none.
+    // Most workflows need none of this state, so it costs them only one null reference.
     private FlowCells? _flow;
 
-    /// <summary>The bucket that holds it, and so its whole tree.</summary>
+    /// <summary>The bucket that stores this workflow, and therefore its whole tree.</summary>
     internal Bucket? Home { get; }
 
-    /// <summary>Null for a top-level workflow.</summary>
+    /// <summary>The links to the parent and the root, or null for a top-level workflow.</summary>
     internal Lineage? Lineage => _flow?.Lineage;
 
-    /// <summary>Null for a top-level workflow, while the parent is not all here, and where that cannot have such a child.</summary>
+    /// <summary>
+    /// The parent workflow. It is null for a top-level workflow, while the parent's submission is incomplete on this node, and if the
+    /// lineage is invalid.
+    /// </summary>
     internal WorkflowCells? Parent =>
         Lineage is { } lineage && Relative(lineage.Parent) is { } parent && Kinship.MayDescend(lineage, parent) ? parent : null;
 
-    /// <summary>The top-level workflow of its tree; null while that is not all here.</summary>
+    /// <summary>The top-level workflow of the tree, or null while its submission is incomplete on this node.</summary>
     internal WorkflowCells? Root => Lineage is not { } lineage ? this : Relative(lineage.Root) is { Lineage: null } root ? root : null;
 
-    /// <summary>The ID of that one.</summary>
+    /// <summary>The ID of the tree's top-level workflow.</summary>
     internal WorkflowId RootId => Lineage?.Root ?? Id;
 
-    /// <summary>The greatest phase that has a cell of its own; null for none.</summary>
+    /// <summary>The highest-ranked of the workflow's <c>PhaseEntered</c> cells, or null if it has none.</summary>
     internal PhaseEntry? Entered => _flow?.Entered;
 
-    /// <summary>Why its tasks are stopped.</summary>
+    /// <summary>Why the workflow's tasks are being stopped, or <c>None</c>.</summary>
     internal StopCause Cause => Entered?.Cause ?? (Phase == WorkflowPhase.Active ? StopCause.None : StopCause.Cancelled);
 
     internal int EventCount => _flow?.Events ?? 0;
 
-    /// <summary>True for the run of a workflow method that has begun.</summary>
+    /// <summary>
+    /// True if this is a run of a workflow method that has started, which means that a quorum has confirmed a journal entry.
+    /// </summary>
     internal bool HasFirmEntry => _flow?.HasFirmEntry == true;
 
-    /// <summary>How often it was reopened after its end.</summary>
+    /// <summary>How many times the workflow has been reopened after it finished.</summary>
     internal int Generation => _flow?.Generation ?? 0;
 
-    /// <summary>True where a task of it was retried by hand.</summary>
+    /// <summary>True if any task of the workflow has been retried manually.</summary>
     internal bool HasRetries => _flow?.HasRetries == true;
 
-    /// <summary>True where an element of it was judged as a saga.</summary>
+    /// <summary>True if a planner has stored a decision about a saga nested in this workflow.</summary>
     internal bool HasVerdicts => _flow?.HasVerdicts == true;
 
-    /// <summary>True while nothing in its tree may start. A cancel or timeout ends the pause, so that <c>finally</c> runs.</summary>
+    /// <summary>
+    /// True while nothing in the workflow's tree may start. A cancellation or timeout ends the pause, so that <c>finally</c> tasks can run.
+    /// </summary>
     internal bool IsPaused => _flow is not null && Root is { _flow.IsPaused: true, Phase: WorkflowPhase.Active };
 
+    // True if the definition is a child's, and the lineage cell hasn't arrived yet.
     private bool LacksLineage => Lineage is null && HeadOf(Submission!.Definition) is { } head && CanonicalWorkflow.IsChild(head.Span);
 
-    // A lineage is part of the ID, so no other can be true. What runs keeps its place in the tree, whatever is merged later.
+    // The ID is derived from the lineage, so a different lineage can't be valid. Once the definition has been parsed, the workflow keeps
+    // its position in the tree, whatever is merged later.
     private bool MayTakeLineage => !_wasRead;
 
-    /// <summary>A workflow of the same bucket; null unless it can be run here.</summary>
+    /// <summary>Returns another workflow in the same bucket, or null unless this node has and can parse its definition.</summary>
     internal WorkflowCells? Relative(WorkflowId id) => Home?.Find(id) is { Definition: not null } cells ? cells : null;
 
-    /// <summary>The cells of a kind from a subkey on, as long as its first number is the same.</summary>
+    /// <summary>Returns the cells of a kind, starting at <paramref name="first"/>, whose subkeys have the same first number.</summary>
     internal IEnumerable<Cell> From(CellKind kind, Subkey first) =>
         new GSet(_cells, kind).From(first).TakeWhile(cell => cell.Key.Subkey.A == first.A);
 
@@ -79,7 +91,7 @@ public sealed partial class WorkflowCells
 
     private static PhaseEntry EntryIn(Cell cell) => CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from));
 
-    // Cells that came before it count for the tree from now on.
+    // Cells that arrived before the lineage are charged again, so that they count toward the tree's memory.
     private void Descend(Lineage lineage)
     {
         var bytes = _heldBytes;
@@ -95,13 +107,14 @@ public sealed partial class WorkflowCells
         if (Entered is null || entry.Rank.CompareTo(Entered.Rank) >= 0) _flow.Entered = entry;
     }
 
+    // The cached state that only some workflows have.
     private sealed class FlowCells
     {
         public Lineage? Lineage { get; set; }
 
         public PhaseEntry? Entered { get; set; }
 
-        /// <summary>It is null unless a cell has come that contradicts what was read.</summary>
+        /// <summary>The submission as it was first parsed. It is null unless a later cell has contradicted it.</summary>
         public Founding? Founding { get; set; }
 
         public int TailBytes { get; set; }

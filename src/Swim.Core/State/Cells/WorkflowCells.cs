@@ -6,7 +6,11 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The cells of one workflow, ordered by kind and subkey, with its definition read once.</summary>
+/// <summary>
+/// Stores the cells (replicated values) of one workflow, sorted by kind and subkey, and provides typed access to its submission, task
+/// statuses and results. The definition is parsed on first use and then cached. <c>Bucket</c> owns the instances and applies all changes,
+/// and the rest of the core reads workflows through this class.
+/// </summary>
 public sealed partial class WorkflowCells
 {
     private const int UnknownLevel = -1;
@@ -14,32 +18,39 @@ public sealed partial class WorkflowCells
     private readonly CellList _cells;
     private LastWrite _onlyWrite;
 
-    // It is null while there is exactly one writer.
+    // Null while there is exactly one writer. `_onlyWrite` then holds its entry, which saves an array.
     private LastWrite[]? _lastWrites = [];
     private DefinitionValue? _definition;
     private WorkflowDefinition? _read;
+
+    // True while `_parsedDefinition` is current, even if parsing failed and left it null.
     private bool _isRead;
     private int _level = UnknownLevel;
+
+    // The next node in a circular list of the workflows that have the same placement hash (the first half of the ID). It is null if there
+    // are no others.
     private WorkflowCells? _nextAtPlace;
     private long _heldBytes;
     private bool _isTaken;
+
+    // Unlike `_isParsed`, this stays true after the cached definition is dropped.
     private bool _wasRead;
 
     internal WorkflowCells(WorkflowId id, CellPages pages, Bucket home) => (_cells, Home) = (new CellList(id, pages), home);
 
-    /// <summary>Whose cells these are.</summary>
+    /// <summary>The workflow's ID.</summary>
     public WorkflowId Id => _cells.Workflow;
 
-    /// <summary>Where they live.</summary>
+    /// <summary>The number of the workflow's bucket.</summary>
     public int Bucket => Home!.Number;
 
-    /// <summary>The <see cref="Bucket.Version"/> of its last change.</summary>
+    /// <summary>The <see cref="Bucket.Version"/> at which the workflow last changed.</summary>
     public long Version { get; private set; }
 
-    /// <summary>All cells, ascending by kind and subkey.</summary>
+    /// <summary>All cells, sorted by kind and subkey.</summary>
     public IEnumerable<Cell> All => _cells.All;
 
-    /// <summary>The submission; null until it arrived.</summary>
+    /// <summary>The decoded submission, or null until the definition cell has arrived.</summary>
     public DefinitionValue? Submission
     {
         get
@@ -49,7 +60,7 @@ public sealed partial class WorkflowCells
         }
     }
 
-    /// <summary>The language level that a node must understand to run it; 0 until its definition arrived.</summary>
+    /// <summary>The language level that a node must support to run the workflow, or 0 until its definition has arrived.</summary>
     public int Level
     {
         get
@@ -61,19 +72,24 @@ public sealed partial class WorkflowCells
         }
     }
 
-    /// <summary>True once all of the submission arrived.</summary>
+    /// <summary>True once all cells of the submission have arrived: the definition, the input, and any plan and lineage.</summary>
     public bool IsComplete =>
         Submission is { } submission && IsWhole(submission.Definition) && IsWhole(submission.Input)
             && (Level == 0 || (Plan is { } plan && IsWhole(plan) && !LacksLineage));
 
-    /// <summary>True for what this node holds for others, complete or not, since it cannot read it.</summary>
+    /// <summary>
+    /// True if the workflow needs a higher language level than this node supports. The node then only stores and replicates it.
+    /// </summary>
     public bool IsAboveThisNode => Level > Commons.Definitions.Level;
 
-    /// <summary>True where it belongs to one of the <see cref="Commons.Offenders"/>.</summary>
+    /// <summary>
+    /// True if the workflow's tree is quarantined because it has crashed or hung this node (see <see cref="Commons.Offenders"/>).
+    /// </summary>
     internal bool IsSetAside => Commons.Offenders.Count > 0 && Commons.Offenders.Contains(RootId);
 
     /// <summary>
-    /// The definition to run; null until all of it and of the input arrived, where this version cannot read it, and while it is set aside.
+    /// The parsed definition. It is null while the submission is incomplete, if this version can't parse it, and while the workflow is
+    /// quarantined.
     /// </summary>
     public WorkflowDefinition? Definition
     {
@@ -94,10 +110,10 @@ public sealed partial class WorkflowCells
         }
     }
 
-    /// <summary>What is derived from the cells, if anything.</summary>
+    /// <summary>The derived state that is notified of each change, if there is any.</summary>
     internal ICellFollower? Follower { get; set; }
 
-    /// <summary>Drops what was read of the cells: it is read again when somebody asks.</summary>
+    /// <summary>Frees the cached submission, definition and decoded cells. They are decoded again on demand.</summary>
     internal void Rest()
     {
         if (_read is { } read && !_isTaken) Commons.Memory.Release(read);
@@ -105,22 +121,24 @@ public sealed partial class WorkflowCells
         _cells.DropDecoded();
     }
 
-    /// <summary>It is about to be read often.</summary>
+    /// <summary>Caches the workflow's cells as objects, because they are about to be read often.</summary>
     internal void KeepDecoded() => Commons.Decoded.Keep(_cells);
 
-    /// <summary>False where it has no cell of that kind.</summary>
+    /// <summary>Returns false if the workflow certainly has no cell of that kind.</summary>
     internal bool MayHave(CellKind kind) => _cells.MayHave(kind);
 
-    /// <summary>The memory that it takes.</summary>
+    /// <summary>The estimated memory that the workflow uses.</summary>
     internal long HeldBytes => _heldBytes;
 
-    /// <summary>What a copy of its cells takes beyond that, since it shares nothing with templates.</summary>
+    /// <summary>
+    /// The memory that the workflow saves by storing payloads as differences from templates. A copy of its cells needs that much more.
+    /// </summary>
     internal int SharedBytes => _cells.SharedBytes;
 
-    /// <summary>The memory that its whole tree takes.</summary>
+    /// <summary>The estimated memory that the workflow's whole tree uses.</summary>
     internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + Commons.Memory.OfChildren(RootId);
 
-    /// <summary>It takes more memory, or less.</summary>
+    /// <summary>Adds to the memory that is accounted to the workflow. A negative value releases memory.</summary>
     internal void Charge(long bytes)
     {
         if (_isTaken) return;
@@ -128,7 +146,9 @@ public sealed partial class WorkflowCells
         Commons.Memory.Add(bytes, Lineage?.Root);
     }
 
-    /// <summary>It is held no longer. Whoever has it may go on reading.</summary>
+    /// <summary>
+    /// Releases the workflow's memory accounting after it has left its bucket. Existing references can still read its cells.
+    /// </summary>
     internal void OnTaken()
     {
         Commons.Loans.OnTaken(this);
@@ -141,89 +161,106 @@ public sealed partial class WorkflowCells
         Follower?.OnTaken(freedBytes);
     }
 
-    /// <summary>A pass over all workflows is done with this one.</summary>
+    /// <summary>
+    /// Reports that a scan of all workflows has processed this one, so that the host doesn't mistake a long scan for a hang.
+    /// </summary>
     internal void NotePassed() => Commons.InHand.Passed++;
 
-    /// <summary>The core works on its tree until the result is disposed of.</summary>
+    /// <summary>
+    /// Marks this workflow's tree as the core's current work until the result is disposed of, so that a hang or crash can be attributed to
+    /// it.
+    /// </summary>
     internal InHand.Holding TakeInHand() => Commons.InHand.Take(new Subject(RootId));
 
     /// <summary>
-    /// Those that share its place: the same namespace and idempotency key with another document or input, submitted where nobody
-    /// knew of this one.
+    /// The conflicting workflows that have the same namespace and idempotency key, but a different document or input. Each was accepted by
+    /// a node that didn't know of the others, such as during a partition.
     /// </summary>
     public IEnumerable<WorkflowCells> Rivals => _nextAtPlace is null ? [] : AtPlace.Skip(1).Where(IsRival);
 
     /// <summary>
-    /// The rival that has the idempotency key, the one with the least id; null when this one has it, or none was given. Not the first
-    /// submitted: copies of one submission have stamps of their own, and parts of a cluster that know different copies would each cancel
-    /// another rival, until none was left. Ids never change, so the least is cancelled by nobody.
+    /// The workflow that holds this workflow's idempotency key instead of it. It is null if this workflow holds the key, or has no key.
     /// </summary>
+    /// <remarks>
+    /// Among conflicting workflows, the lowest ID wins, not the earliest submission. Copies of one submission have different timestamps, so
+    /// nodes that know different copies could each cancel a different workflow until none is left. IDs never change, so no node cancels the
+    /// lowest one.
+    /// </remarks>
     public WorkflowId? SupersededBy
     {
         get
         {
             if (Entered is { Cause: StopCause.Superseded, By: var by } && by != default) return by;
             if (_nextAtPlace is null) return null;
-            // A workflow method that has begun keeps its key, or its rival would repeat its effects.
+            // A workflow method that has started keeps its key, because a conflicting run would repeat its effects.
             var holder = Rivals.Append(this).Min(static one => (!one.HasFirmEntry, one.Id)).Id;
             return holder == Id ? null : holder;
         }
     }
 
-    /// <summary>True if a later call with its key has taken its place. Unlike a rival, that is no result of a partition.</summary>
+    /// <summary>
+    /// True if a later submission with the same job key has replaced this workflow. Unlike a conflict, a replacement isn't caused by a
+    /// partition.
+    /// </summary>
     internal bool IsReplaced => Lineage is null && Entered is { Cause: StopCause.Superseded };
 
-    /// <summary>True while this node, planning it, last saw it open: its end is still to be told of.</summary>
+    /// <summary>
+    /// True if this node plans the workflow and last saw it unfinished, so it still has to report when the workflow finishes.
+    /// </summary>
     internal bool WasSeenOpen { get; set; }
 
-    /// <summary>The last write of each writer in this workflow, overwritten since or not. Changes with the cells: to be copied where it is kept.</summary>
+    /// <summary>
+    /// Each writer's last write to this workflow, even if it has been overwritten since. The span changes with the cells, so copy it to
+    /// keep it.
+    /// </summary>
     internal ReadOnlySpan<LastWrite> LastWrites => Writes;
 
     private Commons Commons => Home!.Commons;
 
     private Span<LastWrite> Writes => _lastWrites is null ? new Span<LastWrite>(ref _onlyWrite) : _lastWrites;
 
-    /// <summary>When it was submitted.</summary>
+    /// <summary>When the workflow was submitted.</summary>
     public HlcTimestamp Created => _cells.TimestampOf(CellKind.Definition) ?? HlcTimestamp.Zero;
 
-    /// <summary>The written phase.</summary>
+    /// <summary>The stored phase.</summary>
     public WorkflowPhase Phase => Entered?.Phase ?? (Find(CellKind.Phase, default) is { } cell ? CellPayloads.Phase(cell) : default);
 
-    /// <summary>The winning status of a task, or null while none was written.</summary>
+    /// <summary>Returns a task's winning status, or null if none has been written.</summary>
     public TaskStatus? StatusOf(int task) => Find(CellKind.Status, new Subkey((ulong)task))?.Status;
 
-    /// <summary>The run's input as JSON; empty where there is none, null while a part is missing.</summary>
+    /// <summary>The input as JSON. It is empty if the workflow has no input, and null while a part of it is missing.</summary>
     public ReadOnlyMemory<byte>? Input => Submission is null ? null : BytesOf(Submission.Input);
 
-    /// <summary>The winning result of a task as JSON; null where there is none, or while a part is missing.</summary>
+    /// <summary>Returns a task's winning result as JSON, or null if there is none or a part of it is missing.</summary>
     public ReadOnlyMemory<byte>? ResultOf(int task) => WinnerOf(task) is { } cell ? BytesOf(RunPayloads.Result(cell).Output) : null;
 
-    /// <summary>How many bytes <see cref="ResultOf"/> gives, without giving them; null as there.</summary>
+    /// <summary>Returns the length of the value that <see cref="ResultOf"/> would return, without assembling that value.</summary>
     public int? ResultLengthOf(int task) => WinnerOf(task) is { } cell && RunPayloads.Result(cell).Output is var output && IsWhole(output) ? output.Length : null;
 
-    /// <summary>The cell of the winning result of a task, or null.</summary>
+    /// <summary>Returns the cell that holds a task's winning result, or null.</summary>
     public Cell? WinnerOf(int task) =>
         StatusOf(task) is { State: TaskState.Succeeded } status ? new OrSet(_cells, task).Find(status.Detail.Result) : null;
 
-    /// <summary>The bytes of a blob of this workflow; null while a part is missing.</summary>
+    /// <summary>Assembles one of this workflow's blobs. Returns null while a chunk is missing.</summary>
     internal ReadOnlyMemory<byte>? BytesOf(Blob blob) =>
         blob.ChunkCount == 0 ? blob.Inline : blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
 
-    /// <summary>As <see cref="Submission"/>, but a workflow that rests does not keep it.</summary>
+    /// <summary>Returns <see cref="Submission"/> without caching it, so that an idle workflow stays small.</summary>
     internal DefinitionValue? PeekSubmission() =>
         _definition ?? (Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null);
 
-    // Enough to tell the level by.
+    // Returns the first part of a blob, which is enough to determine a definition's language level.
     internal ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
 
-    // What the document was compiled to; null until it arrived, and where there is none.
+    // The plan to which the document was compiled. It is null until it has arrived, and for workflows that have none.
     private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _flow?.Founding?.Plan ?? CellPayloads.Plan(cell) : null;
 
     private DefinitionValue SubmissionIn(Cell cell) => _flow?.Founding is { } first
         ? CellPayloads.Definition(cell) with { Namespace = first.Namespace, Definition = first.Definition, Input = first.Input }
         : CellPayloads.Definition(cell);
 
-    // These all follow from the ID. Once they were read they stay, or queues and children would name tasks that are gone.
+    // The namespace, definition, input and plan are all determined by the ID. Once they have been parsed, a contradicting cell must not
+    // change them, or queues and children would refer to tasks that no longer exist.
     private void KeepFounding(Cell next)
     {
         if (next.Key.Kind is not (CellKind.Definition or CellKind.Plan) || next.Key.Subkey != default) return;
@@ -234,32 +271,32 @@ public sealed partial class WorkflowCells
 
     internal bool IsWhole(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
 
-    /// <summary>All cells of a kind, ascending by subkey.</summary>
+    /// <summary>Returns all cells of a kind, sorted by subkey.</summary>
     public IEnumerable<Cell> OfKind(CellKind kind) => new GSet(_cells, kind).From(default);
 
     internal bool HasTaskWithTwoResults => _cells.HasTwoOfOneTask(CellKind.Result);
 
     internal bool HasTwoResults(ulong task) => _cells.HasTwoOfOneTask(CellKind.Result, task, task);
 
-    /// <summary>The results of a task, winner or not, of all its generations.</summary>
+    /// <summary>Returns all results of a task from all generations, including those that lost.</summary>
     public IEnumerable<Cell> ResultsOf(int task) => new OrSet(_cells, task).Elements;
 
-    /// <summary>All cells of a kind whose subkey begins with the task, of all its generations, ascending.</summary>
+    /// <summary>Returns the cells of a kind whose subkey begins with the task's index, from all generations, in ascending order.</summary>
     public IEnumerable<Cell> OfTask(CellKind kind, int task) => MayHave(kind) ? From(kind, new Subkey((ulong)task)) : [];
 
-    /// <summary>Bytes of all cells of kind <see cref="CellKind.OutputTail"/>.</summary>
+    /// <summary>The total size of the cells of kind <see cref="CellKind.OutputTail"/>.</summary>
     internal int TailBytes => _flow?.TailBytes ?? 0;
 
-    /// <summary>Bytes of all cells of kind <see cref="CellKind.LogPage"/>.</summary>
+    /// <summary>The total size of the cells of kind <see cref="CellKind.LogPage"/>.</summary>
     internal int LogBytes { get; private set; }
 
-    /// <summary>The attempts of a task that ended without a result within a generation, ascending.</summary>
+    /// <summary>Returns a task's attempts in one generation that finished without a result, in ascending order.</summary>
     public IEnumerable<(int Attempt, NodeId Executor, AttemptEndValue End)> EndsOf(int task, int generation) =>
         EndCells(task, generation, 0)
             .TakeWhile(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
             .Select(static cell => ((int)(uint)cell.Key.Subkey.B, new NodeId(cell.Key.Subkey.C), CellPayloads.AttemptEnd(cell)));
 
-    /// <summary>True when that attempt is known to have ended without a result.</summary>
+    /// <summary>Returns true if the attempt is known to have finished without a result.</summary>
     public bool HasEnded(int task, int generation, int attempt) => MayHave(CellKind.AttemptEnd) &&
         EndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
 
@@ -275,12 +312,12 @@ public sealed partial class WorkflowCells
         Find(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, status.Detail.Executor)) is { } end
         && CellPayloads.AttemptEnd(end).IsSnooze;
 
-    /// <summary>The cell of that kind and subkey, or null.</summary>
+    /// <summary>Returns the cell with that kind and subkey, or null.</summary>
     public Cell? Find(CellKind kind, Subkey subkey) => new LwwRegister(_cells, kind, subkey).Value;
 
     /// <summary>
-    /// How long the task could have run by now: since its last dependency ended, or its retry was due. By the stamps of the cells, so
-    /// whoever plans can tell; zero for one that was granted before.
+    /// Returns how long the task has been ready to run: since its last dependency finished, or since its retry became due. The value comes
+    /// from the cells' timestamps, so any planner can compute it. It is zero if the task has already been assigned.
     /// </summary>
     internal TimeSpan WaitOf(TaskDefinition task, Now now)
     {
@@ -301,7 +338,8 @@ public sealed partial class WorkflowCells
         return latestMs;
     }
 
-    // A delay counts as over at its deadline, however late the planner has come to it. Otherwise its job would lose its place in the queue.
+    // A delay counts as finished at its deadline, however late the planner processed it. Otherwise, the delayed job would lose its position
+    // in the queue.
     private long EndMsOf(int task)
     {
         if (StatusOf(task) is not { } status) return 0;
@@ -311,7 +349,9 @@ public sealed partial class WorkflowCells
         return Math.Min(status.Timestamp.PhysicalMs, deadlineMs);
     }
 
-    /// <summary>What merging a cell would change, by the replicated type that its kind belongs to; null for nothing.</summary>
+    /// <summary>
+    /// Returns the change that merging a cell would make according to the CRDT of its kind, or null if nothing would change.
+    /// </summary>
     internal CellChange? ChangeBy(Cell cell) => cell.Key switch
     {
         { Kind: CellKind.Result } key => new OrSet(_cells, (int)key.Subkey.A).Merge(cell),
@@ -319,7 +359,7 @@ public sealed partial class WorkflowCells
         var key => new LwwRegister(_cells, key.Kind, key.Subkey).Merge(cell),
     };
 
-    /// <summary>Puts a cell where <see cref="ChangeBy"/> said, in the place of the one that is there.</summary>
+    /// <summary>Stores a cell at the position that <see cref="ChangeBy"/> returned, replacing any cell that is there.</summary>
     internal void Put(CellSpot spot, Cell cell, long version)
     {
         Version = version;
@@ -340,7 +380,7 @@ public sealed partial class WorkflowCells
     /// <inheritdoc cref="CellList.Detach"/>
     internal void Detach() => _cells.Detach();
 
-    /// <summary>Takes out a result, or a chunk of a schedule.</summary>
+    /// <summary>Removes a result, or a chunk of a schedule.</summary>
     internal void Remove(Cell cell, long version)
     {
         Invariant.Holds(cell.Key.Kind is CellKind.Result or CellKind.Chunk, "only results and chunks are removed singly");
@@ -349,7 +389,7 @@ public sealed partial class WorkflowCells
         Follower?.OnCell(cell.Key);
     }
 
-    /// <summary>This one and the others at its place.</summary>
+    /// <summary>This workflow, followed by the other workflows that have the same placement hash.</summary>
     internal IEnumerable<WorkflowCells> AtPlace
     {
         get
@@ -359,7 +399,7 @@ public sealed partial class WorkflowCells
         }
     }
 
-    /// <summary>True if the context has all its writes, and no gap before them.</summary>
+    /// <summary>Returns true if the context contains all of the workflow's writes, with no gap before them.</summary>
     internal bool IsSeenBy(DotContext context)
     {
         foreach (var write in LastWrites)
@@ -374,12 +414,13 @@ public sealed partial class WorkflowCells
 
     internal WorkflowCells? FindAtPlace(WorkflowId id) => AtPlace.FirstOrDefault(other => other.Id == id);
 
-    /// <summary>The number of a writer's first write in it; 0 where it has none.</summary>
+    /// <summary>Returns the sequence number of a writer's first write to this workflow, or 0 if there is none.</summary>
     internal ulong FirstWriteOf(ulong writer) => Array.Find(Writes.ToArray(), write => write.Writer == writer).FirstSeq;
 
-    /// <summary>Joins the ring of those at one place.</summary>
+    /// <summary>Links this workflow into the circular list of the workflows that have the same placement hash.</summary>
     internal void ShareWith(WorkflowCells other) => (_nextAtPlace, other._nextAtPlace) = (other._nextAtPlace ?? other, this);
 
+    // Stores a cell, as a difference from a template if possible, and accounts for the memory that this saves.
     private void PutShared(CellSpot spot, Cell cell)
     {
         var before = SharedBytes;
@@ -389,7 +430,8 @@ public sealed partial class WorkflowCells
         Commons.Memory.SharedBytes += SharedBytes - before;
     }
 
-    // Few writers write in one workflow. One that comes late is news all the same: who held all that was here before may lack it.
+    // A linear search is enough, because a workflow has few writers. A write that arrives out of order also updates the version, because a
+    // replica that had all earlier cells may be missing that write.
     private void Note(Cell cell)
     {
         var seq = cell.Dot.Seq;
@@ -405,12 +447,14 @@ public sealed partial class WorkflowCells
         else _lastWrites = [.. Writes, write];
     }
 
-    // Those of one task from an attempt on, ascending by generation, attempt and executor.
+    // Returns a task's attempt-end cells from the given attempt on, sorted by generation, attempt and executor.
     private IEnumerable<Cell> EndCells(int task, int generation, int attempt) => new GSet(_cells, CellKind.AttemptEnd)
         .From(CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None))
         .TakeWhile(cell => cell.Key.Subkey.A == (ulong)task);
 
-    /// <summary>Leaves the ring of those at one place; gives one that stays, or null.</summary>
+    /// <summary>
+    /// Unlinks this workflow from the workflows that have the same placement hash. Returns one of those, or null if there are none.
+    /// </summary>
     internal WorkflowCells? LeavePlace()
     {
         if (_nextAtPlace is not { } next) return null;

@@ -2,12 +2,20 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Clocks;
 
-/// <summary>Notices when the wall time moves against the monotonic time: the machine has slept, or a step was followed.</summary>
+/// <summary>
+/// Detects when the wall-clock time jumps relative to the monotonic time, which happens when the machine has slept or the node has followed
+/// a step of the system clock. Components that convert wall-clock deadlines into monotonic timers use it to learn that those timers are
+/// outdated.
+/// </summary>
 internal sealed class ClockJumps
 {
+    // The wall-clock time minus the monotonic time, as of the first call or the last reported jump.
     private long? _apartMs;
 
-    /// <summary>How far it has jumped since the last jump, back where negative; 0 for up to <see cref="PhysicalClock.StepMs"/>.</summary>
+    /// <summary>
+    /// Returns the size of the jump in milliseconds (negative for a backward jump), and reports each jump only once. Returns 0 if the
+    /// clocks have moved apart by no more than <see cref="PhysicalClock.StepMs"/>.
+    /// </summary>
     public long Take(Now now)
     {
         var apartMs = now.WallMs - (now.Ticks / Now.TicksPerMs);

@@ -2,44 +2,68 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Clocks;
 
-/// <summary>What the clock says of a remote stamp.</summary>
+/// <summary>
+/// Specifies how a node treats a message from another node, depending on how far the message's timestamp is ahead of the local wall clock.
+/// </summary>
 public enum SkewVerdict : byte
 {
-    /// <summary>Within the bound: witnessed.</summary>
+    /// <summary>The timestamp is within the allowed clock skew, so the clock advances to it.</summary>
     Accept,
 
-    /// <summary>Ahead by more than <see cref="HybridLogicalClock.AcceptAheadMs"/>: keep the frame until it is due.</summary>
+    /// <summary>
+    /// The timestamp is ahead by more than <see cref="HybridLogicalClock.AcceptAheadMs"/>. The caller keeps the message until the wall
+    /// clock has caught up.
+    /// </summary>
     Hold,
 
-    /// <summary>Ahead by more than <see cref="HybridLogicalClock.HoldAheadMs"/>: refuse the frame; the clock did not move.</summary>
+    /// <summary>
+    /// The timestamp is ahead by more than <see cref="HybridLogicalClock.HoldAheadMs"/>. The caller rejects the message, and the clock
+    /// doesn't move.
+    /// </summary>
     Refuse,
 }
 
 /// <summary>
-/// The hybrid logical clock of one node: every stamp is greater than all it gave out or witnessed and stays close to the wall
-/// clock. Hybrid Logical Clocks (Kulkarni et al. 2014) figure 5. A bad remote clock never moves it by more than <see cref="AcceptAheadMs"/>.
+/// A node's hybrid logical clock (Kulkarni et al. 2014, figure 5), which issues the timestamps of the node's writes. The timestamps stay
+/// close to the wall clock, and never contradict cause and effect even if the nodes' clocks differ.
 /// </summary>
+/// <remarks>
+/// The clock stores the greatest timestamp that it has issued or accepted, and updates that value as follows:
+/// <list type="number">
+/// <item>For a local write, <c>Tick</c> issues the wall-clock time with a counter of zero if that is greater than the stored value.
+/// Otherwise, it issues the stored value plus one.</item>
+/// <item>For a remote timestamp, <c>Witness</c> raises the stored value to that timestamp, unless the timestamp is too far ahead of the
+/// wall clock.</item>
+/// </list>
+/// <para>The clock obeys these laws:</para>
+/// <list type="bullet">
+/// <item>Monotonicity: a new timestamp is greater than every timestamp that the clock has issued or accepted, even if the wall clock goes
+/// back.</item>
+/// <item>Causality: a write that a node makes after it has accepted another write has the greater timestamp.</item>
+/// <item>Bounded drift: a faulty remote clock can move this clock at most <c>AcceptAheadMs</c> ahead of the wall clock.</item>
+/// </list>
+/// </remarks>
 public sealed class HybridLogicalClock(HlcTimestamp last = default)
 {
-    /// <summary>A remote stamp up to this far ahead of the wall clock is witnessed: 500 ms.</summary>
+    /// <summary>How far a remote timestamp can be ahead of the wall clock and still be accepted: 500 ms.</summary>
     public const long AcceptAheadMs = 500;
 
-    /// <summary>A remote stamp up to this far ahead is held until due, beyond it is refused: 10 s.</summary>
+    /// <summary>How far a remote timestamp can be ahead of the wall clock and still be deferred instead of rejected: 10 seconds.</summary>
     public const long HoldAheadMs = 10_000;
 
-    /// <summary>The greatest stamp given out or witnessed.</summary>
+    /// <summary>The greatest timestamp that the clock has issued or accepted.</summary>
     public HlcTimestamp Last { get; private set; } = last;
 
-    /// <summary>How far <see cref="Bound"/> goes beyond a stamp that reached it: 5 s.</summary>
+    /// <summary>How far <see cref="Bound"/> moves ahead of a timestamp that has passed it: 5 seconds.</summary>
     public const long BoundAheadMs = 5_000;
 
     /// <summary>
-    /// No stamp given out is greater. It is in every record, so that a node that cannot read its last records any more still knows what stamps they may
-    /// have had.
+    /// An upper bound of all timestamps that this clock has issued. Every log record stores the bound, so a node that can't read its last
+    /// records still knows how late their timestamps may have been.
     /// </summary>
     public HlcTimestamp Bound { get; private set; }
 
-    /// <summary>A new stamp, greater than every earlier one of this clock.</summary>
+    /// <summary>Issues a new timestamp, which is greater than every timestamp that the clock has issued or accepted.</summary>
     public HlcTimestamp Tick(Now now)
     {
         var wall = HlcTimestamp.From(now.WallMs, 0);
@@ -48,7 +72,10 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
         return Last;
     }
 
-    /// <summary>Takes note of a remote stamp so that later own stamps are greater. The clock moves only on <see cref="SkewVerdict.Accept"/>.</summary>
+    /// <summary>
+    /// Observes a remote timestamp, so that later local timestamps are greater. The clock moves only if the result is
+    /// <see cref="SkewVerdict.Accept"/>.
+    /// </summary>
     public SkewVerdict Witness(Now now, HlcTimestamp remote)
     {
         var verdict = Judge(now, remote);
@@ -56,7 +83,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
         return verdict;
     }
 
-    /// <summary>What <see cref="Witness"/> would say, without moving the clock.</summary>
+    /// <summary>Returns the result that <see cref="Witness"/> would return, without moving the clock.</summary>
     public static SkewVerdict Judge(Now now, HlcTimestamp remote) => (remote.PhysicalMs - now.WallMs) switch
     {
         <= AcceptAheadMs => SkewVerdict.Accept,
@@ -64,25 +91,34 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
         _ => SkewVerdict.Refuse,
     };
 
-    /// <summary>When something happens that gets this stamp now: at the stamp's time, unless a wrong clock has left the stamps ahead.</summary>
+    /// <summary>
+    /// Returns the wall-clock time of an event that has just received this timestamp. That is the timestamp's own time, unless a wrong
+    /// clock has left the timestamps in the future.
+    /// </summary>
     internal static long TimeOf(Now now, HlcTimestamp stamp) =>
         Judge(now, stamp) == SkewVerdict.Accept ? stamp.PhysicalMs : now.WallMs;
 
-    /// <summary>All that was stamped later than this has been stamped anew.</summary>
+    /// <summary>
+    /// Moves the clock back. Only offline restamping may call this method, after it has replaced every timestamp later than
+    /// <paramref name="latest"/>.
+    /// </summary>
     internal void SetBack(HlcTimestamp latest) => Last = Bound = latest;
 
-    /// <summary>Starts no lower than a stamp found in this node's own log.</summary>
+    /// <summary>Advances the clock to at least a timestamp that recovery has found in this node's own log.</summary>
     public void Restore(HlcTimestamp durable)
     {
         if (durable > Last) Last = durable;
     }
 
-    /// <summary>The bound of an earlier life, found in this node's own log.</summary>
+    /// <summary>Raises <see cref="Bound"/> to a value that this node wrote to its log before it restarted.</summary>
     public void RestoreBound(HlcTimestamp bound)
     {
         if (bound > Bound) Bound = bound;
     }
 
-    /// <summary>Starts no lower than the bound: stamps were given out that nobody here knows of any more.</summary>
+    /// <summary>
+    /// Advances the clock to <see cref="Bound"/>. A node calls this method if its log is damaged, because the lost records may contain
+    /// timestamps that it has issued.
+    /// </summary>
     public void SkipToBound() => Restore(Bound);
 }

@@ -3,28 +3,38 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Clocks;
 
 /// <summary>
-/// The physical part of the hybrid logical clock: milliseconds since 1970 that run with the time since boot, suspension included, from the
-/// wall clock's value at the start. A step of the wall clock by more than <see cref="StepMs"/> is followed only on the word of who asked the
-/// other nodes (<see cref="Follow"/>, <see cref="TakeBack"/>): a clock set wrong marks nothing.
-/// Owned by one caller; it holds no clock itself.
+/// Supplies the physical part of the hybrid logical clock, in milliseconds since 1970. The time starts at the wall clock's value and then
+/// advances with the time since boot (including suspension), so a wall clock that is set incorrectly doesn't affect timestamps.
 /// </summary>
-/// <param name="wallMs">The wall clock at the start.</param>
-/// <param name="bootMs">The time since boot at the start.</param>
+/// <remarks>
+/// A step of the wall clock by more than <see cref="StepMs"/> takes effect only when the caller, which first checks with the other nodes,
+/// calls <see cref="Follow"/> or <see cref="TakeBack"/>. The class reads no clock itself, and isn't thread-safe.
+/// </remarks>
+/// <param name="wallMs">The wall-clock time at startup.</param>
+/// <param name="bootMs">The time since boot at startup.</param>
 public sealed class PhysicalClock(long wallMs, long bootMs)
 {
-    /// <summary>A wall clock further ahead than this has stepped: 500 ms. What is less is slewing and left alone.</summary>
+    /// <summary>
+    /// The difference above which the wall clock counts as having stepped: 500 ms. A smaller difference is a gradual adjustment (slewing),
+    /// and is ignored.
+    /// </summary>
     public const long StepMs = 500;
 
+    // This clock's time minus the time since boot.
     private long _offsetMs = wallMs - bootMs;
+
+    // True while a backward step has been applied only in part.
     private bool _isSlewing;
 
-    /// <summary>The milliseconds for this reading of the time since boot.</summary>
+    /// <summary>Returns this clock's time for the given time since boot.</summary>
     public long Read(long bootMs) => bootMs + _offsetMs;
 
-    /// <summary>How far the wall clock has stepped ahead of them; 0 where it has not stepped.</summary>
+    /// <summary>Returns how far the wall clock has stepped ahead of this clock, or 0 if it hasn't stepped.</summary>
     public long SteppedMs(long wallMs, long bootMs) => wallMs - Read(bootMs) is > StepMs and var ahead ? ahead : 0;
 
-    /// <summary>Takes over a step forward; one that is gone by now is not followed, nor is any backward.</summary>
+    /// <summary>
+    /// Adopts a forward step of the wall clock. Does nothing if the step has been reverted in the meantime, or is backward.
+    /// </summary>
     public void Follow(long wallMs, long bootMs)
     {
         var steppedMs = SteppedMs(wallMs, bootMs);
@@ -32,14 +42,17 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
         if (steppedMs > 0) _isSlewing = false;
     }
 
-    /// <summary>How far the wall clock was set back behind them. Once a part of a step is taken back, the rest counts however small.</summary>
+    /// <summary>
+    /// Returns how far the wall clock has been set back behind this clock, or 0 if it hasn't. After a part of a backward step has been
+    /// applied, the remainder is reported however small it is.
+    /// </summary>
     internal long SetBackMs(long wallMs, long bootMs)
     {
         var behindMs = Read(bootMs) - wallMs;
         return behindMs > (_isSlewing ? 0 : StepMs) ? behindMs : 0;
     }
 
-    /// <summary>Takes over up to <paramref name="mostMs"/> of a step back.</summary>
+    /// <summary>Applies up to <paramref name="mostMs"/> of a backward step of the wall clock.</summary>
     internal void TakeBack(long wallMs, long bootMs, long mostMs)
     {
         var behindMs = SetBackMs(wallMs, bootMs);
@@ -47,14 +60,17 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
         _isSlewing = behindMs > mostMs;
     }
 
-    /// <summary>Moves forward until it is so far ahead of the wall clock, which then counts as the rest of a step back.</summary>
+    /// <summary>
+    /// Moves this clock forward until it is <paramref name="aheadMs"/> ahead of the wall clock, and treats that lead as the remainder of a
+    /// backward step. A node that starts while the other nodes are still slewing back uses this method to match their time.
+    /// </summary>
     internal void JoinSlew(long wallMs, long bootMs, long aheadMs)
     {
         _offsetMs = Math.Max(_offsetMs, wallMs + aheadMs - bootMs);
         _isSlewing = true;
     }
 
-    /// <summary>The time of an input, with the step that was not followed.</summary>
+    /// <summary>Creates the time of an input, including any step of the wall clock that this clock hasn't followed.</summary>
     internal Now NowAt(long ticks, long wallMs, long bootMs) =>
         new(ticks, Read(bootMs)) { SteppedMs = SteppedMs(wallMs, bootMs), SetBackMs = SetBackMs(wallMs, bootMs) };
 }

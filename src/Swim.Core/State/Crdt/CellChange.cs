@@ -1,7 +1,10 @@
 namespace Swim.Core.Cells;
 
-/// <summary>What merging a cell does to the cells of its workflow.</summary>
-/// <param name="Spot">Where the cell goes.</param>
-/// <param name="Replaced">What stood under its key; null where the key is new.</param>
-/// <param name="Removed">An element that leaves its set because of it. May be the cell itself, which is then not stored.</param>
+/// <summary>
+/// Describes how merging a cell would change its workflow. A CRDT's <c>Merge</c> method only computes this value, and <c>Bucket</c> applies
+/// it.
+/// </summary>
+/// <param name="Spot">The position at which the new cell is stored.</param>
+/// <param name="Replaced">The cell that was stored under the same key, or null if the key is new.</param>
+/// <param name="Removed">A set element that the merge evicts, or null. If it is the merged cell itself, that cell isn't stored.</param>
 internal readonly record struct CellChange(CellSpot Spot, Cell? Replaced, Cell? Removed = null);

@@ -1,21 +1,36 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The cells of one kind, as a grow-only set (Shapiro et al. 2011 section 3.3.1): the subkey is the element, and merge is union.
+/// A grow-only set CRDT (Shapiro et al. 2011, section 3.3.1), as a view of a workflow's cells of one kind. Each cell's subkey is an
+/// element. It stores facts that never stop being true, such as finished attempts and the chunks of large values.
 /// </summary>
+/// <remarks>
+/// Merge rule: the result is the union of both sets. If both contain an element, the greater cell in the order of <c>LwwRegister</c> stays,
+/// so that all replicas store the same bytes.
+/// <para>Union obeys these laws, so replicas that have received the same cells are equal:</para>
+/// <list type="bullet">
+/// <item>Commutativity: the order in which cells arrive doesn't matter.</item>
+/// <item>Associativity: it doesn't matter how cells are grouped into messages.</item>
+/// <item>Idempotence: merging a cell again changes nothing.</item>
+/// <item>Monotonicity: a merge never removes an element.</item>
+/// </list>
+/// </remarks>
 internal readonly struct GSet(CellList cells, CellKind kind)
 {
-    /// <summary>True when the element was added.</summary>
+    /// <summary>Returns true if the element has been added.</summary>
     public bool Contains(Subkey element) => cells.Locate(kind, element).IsFound;
 
-    /// <summary>The elements from <paramref name="first"/> on, ascending.</summary>
+    /// <summary>Returns the elements from <paramref name="first"/> on, in ascending order.</summary>
     public IEnumerable<Cell> From(Subkey first) => cells.MayHave(kind) ? Walk(first) : [];
 
-    /// <summary>What an add changes. Of two adds of one element the later stays, so that replicas have the same bytes.</summary>
+    /// <summary>
+    /// Returns the change that adding the element would make, or null if the set already has an equal or greater cell for it.
+    /// </summary>
     public CellChange? Merge(Cell element) => new LwwRegister(cells, kind, element.Key.Subkey).Merge(element);
 
     private IEnumerable<Cell> Walk(Subkey first)
     {
+        // A lambda in a struct can't capture a primary constructor parameter.
         var own = kind;
         return cells.From(cells.Locate(kind, first)).TakeWhile(cell => cell.Key.Kind == own);
     }

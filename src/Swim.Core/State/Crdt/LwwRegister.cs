@@ -4,15 +4,33 @@ using Swim.Core.Contract;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The cell under one key, as a last-writer-wins register (Shapiro et al. 2011 section 3.2.1) with hybrid logical timestamps. The greater
-/// write in one total order stays, so replicas choose alike even where clocks tie.
+/// A last-writer-wins register CRDT (Shapiro et al. 2011, section 3.2.1), as a view of the cell under one key of a workflow. It stores
+/// single values, such as the definition and the status of each task.
 /// </summary>
+/// <remarks>
+/// Merge rule: the greater of two writes stays. Writes are compared by these criteria, until one differs:
+/// <list type="number">
+/// <item>The value's own rank, if its kind has one: a task's status, a call ID, a committed journal entry's rank, or a successor's
+/// number.</item>
+/// <item>The hybrid logical timestamp, and then the node ID. The later write wins, except for a definition. A status includes both in its
+/// own rank.</item>
+/// <item>The dot, which is the write's unique ID.</item>
+/// <item>The payload's bytes.</item>
+/// </list>
+/// <para>The order is total, so replicas choose the same winner even if timestamps are equal. Taking the maximum of a total order obeys
+/// these laws:</para>
+/// <list type="bullet">
+/// <item>Commutativity: the order in which writes arrive doesn't matter.</item>
+/// <item>Associativity: it doesn't matter how writes are grouped into messages.</item>
+/// <item>Idempotence: merging a write again changes nothing.</item>
+/// </list>
+/// </remarks>
 internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subkey)
 {
-    /// <summary>The winning write; null until there is one.</summary>
+    /// <summary>The winning write, or null if the register has never been written.</summary>
     public Cell? Value => cells.MayHave(kind) ? cells.At(cells.Locate(kind, subkey)) : null;
 
-    /// <summary>What a write changes; null where it loses or is known.</summary>
+    /// <summary>Returns the change that the write would make, or null if the write loses or is already stored.</summary>
     public CellChange? Merge(Cell write)
     {
         var spot = cells.Locate(kind, subkey);
@@ -20,10 +38,10 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
         return old is not null && Compare(old, write) >= 0 ? null : new CellChange(spot, old);
     }
 
-    /// <summary>The order of two writes under one key: timestamp, node, dot, bytes.</summary>
+    /// <summary>Compares two writes under the same key. The greater write wins a merge.</summary>
     public static int Compare(Cell one, Cell other)
     {
-        // A status ranks by its state first: by time alone, a late RUNNING would undo a result.
+        // A status ranks by its state first. If only time counted, a late RUNNING status would overwrite a result.
         var order = one.Key.Kind == CellKind.Status ? one.Status.CompareTo(other.Status) : CallOf(one).CompareTo(CallOf(other));
         if (one.Key.Kind == CellKind.FirmEntry) order = FirmEntry.Of(one).Rank.CompareTo(FirmEntry.Of(other).Rank);
         if (one.Key.Kind == CellKind.Successor) order = SuccessorLink.Of(one).Number.CompareTo(SuccessorLink.Of(other).Number);
@@ -32,7 +50,8 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
         return order != 0 ? order : one.Payload.Span.SequenceCompareTo(other.Payload.Span);
     }
 
-    // The latest call stays, although another planner may have stored an earlier one after it.
+    // Returns the ID of the client call that the cell records, if any. The latest call must win, even if another planner has stored an
+    // earlier call with a later timestamp.
     private static CallId CallOf(Cell cell) => cell.Key.Kind switch
     {
         CellKind.SkippedCall => CellPayloads.Read(cell, CallId.Read),
@@ -44,7 +63,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     {
         var order = one.Timestamp.CompareTo(other.Timestamp);
         if (order == 0) return one.Node.CompareTo(other.Node);
-        // A submission made twice counts from the first.
+        // If the same workflow is submitted twice, the first submission counts.
         return one.Key.Kind == CellKind.Definition ? -order : order;
     }
 }

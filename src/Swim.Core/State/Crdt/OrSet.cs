@@ -3,24 +3,33 @@ using Swim.Core.Crdt;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The results of one task, as an observed-remove set (Shapiro et al. 2011 section 3.3.5). Each add is tagged with its dot, so equal
-/// results of two attempts are two elements. A removal takes one observed tag, and never a concurrent add of the same value.
+/// An observed-remove set CRDT (Shapiro et al. 2011, section 3.3.5), as a view of the results of one task. A task has several results if it
+/// ran more than once, for example on both sides of a partition. Each result is tagged with its dot (the unique ID of its write), so equal
+/// results of two attempts are two elements.
 /// </summary>
 /// <remarks>
-/// A replica removes a tag once it has observed <see cref="ResultValue.PerTaskMax"/> that rank before it. Unlike in the paper, a removal
-/// is neither sent nor remembered: whoever observes the same adds makes it too, also when the removed add arrives again.
+/// Merge rule: the result is the union by tag. A replica then removes a tag once it has observed <see cref="ResultValue.PerTaskMax"/> tags
+/// that rank before it. Unlike in the paper, removals are neither sent nor stored. Every replica that observes the same additions derives
+/// the same removals, even if a removed element arrives again.
+/// <para>The set obeys these laws:</para>
+/// <list type="bullet">
+/// <item>Commutativity and associativity: the set holds the best-ranked of all results received, in whichever order and grouping they
+/// arrived.</item>
+/// <item>Idempotence: merging a result again changes nothing.</item>
+/// <item>Observed removal: a removal affects one observed tag, and never a concurrent addition of the same value.</item>
+/// </list>
 /// </remarks>
 internal readonly struct OrSet(CellList cells, int task)
 {
-    /// <summary>The elements, ascending by tag.</summary>
+    /// <summary>The elements, in ascending order of their tags.</summary>
     public IEnumerable<Cell> Elements => Adds.From(new Subkey((ulong)task)).TakeWhile(IsElement);
 
     private GSet Adds => new(cells, CellKind.Result);
 
-    /// <summary>The element with that tag, or null.</summary>
+    /// <summary>Returns the element with that tag, or null.</summary>
     public Cell? Find(Dot tag) => cells.At(cells.Locate(CellKind.Result, CellPayloads.ResultKey(task, tag)));
 
-    /// <summary>What an add changes; null where it is known.</summary>
+    /// <summary>Returns the change that adding the result would make, or null if the result is already stored.</summary>
     public CellChange? Merge(Cell add)
     {
         var change = Adds.Merge(add);
@@ -29,7 +38,7 @@ internal readonly struct OrSet(CellList cells, int task)
         return observed.Count <= ResultValue.PerTaskMax ? added : added with { Removed = observed.Max(RunOrder.OfResults) };
     }
 
-    // Nearly all tasks have one result.
+    // A fast path, because nearly all tasks have only one result.
     private bool IsFirst(CellSpot spot) => !IsElement(cells.Before(spot)) && !IsElement(cells.Next(spot));
 
     private bool IsElement(Cell? cell) => cell is { Key.Kind: CellKind.Result } && cell.Key.Subkey.A == (ulong)task;

@@ -2,10 +2,16 @@ using Swim.Core.Crdt;
 
 namespace Swim.Core.Cells;
 
-/// <summary>Which of several runs of a task comes first: the order of <see cref="TaskStatus"/>, over the cells that tell of runs.</summary>
+/// <summary>
+/// Decides between several executions of the same task, which can exist after a partition. It applies the order of <see cref="TaskStatus"/>
+/// to result cells, and detects when a merge replaces a task's outcome.
+/// </summary>
 internal static class RunOrder
 {
-    /// <summary>Results in the order in which they would win: the highest generation, the earliest stamp, the lowest node, the lowest attempt, the write.</summary>
+    /// <summary>
+    /// Sorts result cells so that the winner comes first: by highest generation, and then by earliest timestamp, lowest node ID, lowest
+    /// attempt and dot.
+    /// </summary>
     public static readonly IComparer<Cell> OfResults = Comparer<Cell>.Create(static (one, other) =>
     {
         var (left, right) = (RunPayloads.Result(one), RunPayloads.Result(other));
@@ -16,7 +22,10 @@ internal static class RunOrder
         return order != 0 ? order : one.Dot.CompareTo(other.Dot);
     });
 
-    /// <summary>True when an end takes the place of another end of the same generation: somebody may have seen the one before.</summary>
+    /// <summary>
+    /// Returns true if one final status replaces a different final status of the same generation. That matters because a client may have
+    /// seen the replaced outcome.
+    /// </summary>
     public static bool IsFlip(TaskStatus before, TaskStatus after) =>
         before.Rank > 0 && after.Rank > 0 && before.Generation == after.Generation
         && (before.State, before.Attempt, before.Detail.Executor) != (after.State, after.Attempt, after.Detail.Executor);

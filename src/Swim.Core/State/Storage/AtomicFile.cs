@@ -3,19 +3,20 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Small files that are replaced whole: after a crash a reader sees the old bytes or the new ones, never a mixture. For the node's
-/// identity, its boot epoch, the peers it knew.
+/// Replaces small files atomically, by writing a temporary file and renaming it. After a crash, a reader sees either the old content or the
+/// new content, never a mixture. A node uses it for files such as its identity, its epoch and its list of members.
 /// </summary>
 public static class AtomicFile
 {
-    /// <summary>The largest file that is read, in bytes: 4 MiB, room for the most members there may be.</summary>
+    /// <summary>The maximum size of a file: 4 MiB, which is enough for the largest possible member list.</summary>
     public const int BytesMax = 4 << 20;
 
     private const string TemporarySuffix = ".tmp";
 
     /// <summary>
-    /// Makes <paramref name="bytes"/>, at most <see cref="BytesMax"/>, the durable content of <paramref name="name"/>. After a <see cref="DiskFullException"/> it is as it was.
-    /// Where it <paramref name="keepsRoom"/>, the room for the next content of this length stays taken, so that it can be written on a full disk too.
+    /// Durably replaces the content of <paramref name="name"/> with at most <see cref="BytesMax"/> bytes. After a
+    /// <see cref="DiskFullException"/>, the file is unchanged. If <paramref name="keepsRoom"/> is true, disk space stays reserved for the
+    /// next content of the same length, so that it can be written even on a full disk.
     /// </summary>
     public static void Write(IDisk disk, string name, ReadOnlySpan<byte> bytes, bool keepsRoom = false)
     {
@@ -32,10 +33,10 @@ public static class AtomicFile
         if (keepsRoom) KeepRoom(disk, temporary, bytes.Length);
     }
 
-    /// <summary>The name under which the next content of <paramref name="name"/> is written.</summary>
+    /// <summary>Returns the name of the temporary file to which the next content of <paramref name="name"/> is written.</summary>
     public static string TemporaryOf(string name) => name + TemporarySuffix;
 
-    // One that is there was left by a crash, or keeps the room.
+    // An existing temporary file was either left by a crash, or reserves disk space.
     private static IDiskFile Begin(IDisk disk, string temporary, int length)
     {
         if (!disk.List().Contains(temporary)) return disk.Create(temporary, length);
@@ -54,11 +55,14 @@ public static class AtomicFile
         }
         catch (DiskFullException)
         {
-            // The room that the content before had was taken at this moment: the next write asks for some.
+            // Something else has just taken the space that the old content freed. The next write has to allocate its own.
         }
     }
 
-    /// <summary>The content of <paramref name="name"/>, or null when there is no such file. Throws <see cref="DiskException"/> when it is too large.</summary>
+    /// <summary>
+    /// Returns the content of <paramref name="name"/>, or null if the file doesn't exist. Throws <see cref="DiskException"/> if the file is
+    /// too large.
+    /// </summary>
     public static byte[]? TryRead(IDisk disk, string name)
     {
         if (!disk.List().Contains(name)) return null;

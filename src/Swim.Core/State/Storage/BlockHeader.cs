@@ -3,15 +3,16 @@ using System.Buffers.Binary;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// What stands before each block of a shard's file, little-endian: CRC-32C of the 12 bytes that follow (4), bucket (4), length (4),
-/// CRC-32C of the block (4). Checked by itself, so that behind a damaged block the next one is found.
+/// The header that precedes each block (the state of one bucket) in a checkpoint's shard file. Its little-endian fields, with their sizes
+/// in bytes, are the CRC-32C of the next 12 bytes (4), the bucket (4), the block's length (4), and the block's CRC-32C (4). The header has
+/// its own checksum, so that a reader can find the next block after a damaged one.
 /// </summary>
 internal readonly record struct BlockHeader(int Bucket, int Length, uint Checksum)
 {
-    /// <summary>Bytes on disk.</summary>
+    /// <summary>The header's size on disk.</summary>
     public const int Size = 16;
 
-    /// <summary>Writes the header; <paramref name="seed"/> ties it to its file.</summary>
+    /// <summary>Writes the header. <paramref name="seed"/> ties its checksum to one file.</summary>
     public void Write(Span<byte> destination, uint seed)
     {
         BinaryPrimitives.WriteInt32LittleEndian(destination[4..], Bucket);
@@ -20,7 +21,7 @@ internal readonly record struct BlockHeader(int Bucket, int Length, uint Checksu
         BinaryPrimitives.WriteUInt32LittleEndian(destination, Crc32C.Of(destination[4..Size], seed));
     }
 
-    /// <summary>Reads a header; false when it is damaged.</summary>
+    /// <summary>Reads a header. Returns false if it is damaged.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, out BlockHeader header)
     {
         header = new BlockHeader(

@@ -4,33 +4,42 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// The write-ahead log: records in the order of <see cref="Append(ReadOnlySpan{byte}, TouchedBuckets)"/>, durable as far as <see cref="DurablePosition"/>. A crash loses
-/// at most what was not durable and never leaves a gap, a half record or a record nobody appended. Synchronous; one caller at a time.
-/// A record is the atomic unit. Files: <see cref="SegmentHeader"/>, then records, each behind its <see cref="LogHead"/>, then zeros. Checkpoints
-/// take the place of the files before them, so the space it needs is bounded by the state and not by the history.
+/// The node's write-ahead log. It stores records in the order in which they are appended, and they are durable up to
+/// <see cref="DurablePosition"/>. A record is atomic: a crash loses at most the records that weren't durable, and never leaves a gap, a
+/// partial record, or a record that wasn't appended. The class is synchronous, and isn't thread-safe.
 /// </summary>
+/// <remarks>
+/// The log consists of preallocated files called segments. Each has a <see cref="SegmentHeader"/>, then records that are each preceded by a
+/// <see cref="LogHead"/>, and then zeros. A checkpoint replaces the segments before it, so disk usage is bounded by the size of the state
+/// instead of its history.
+/// </remarks>
 public sealed class CellLog : IDisposable
 {
-    /// <summary>The largest record, in bytes: 24 MiB, room for the largest submission.</summary>
+    /// <summary>The maximum size of a record: 24 MiB, which is enough for the largest submission.</summary>
     public const int RecordBytesMax = 24 << 20;
 
-    // What one call may zero at most, also where a restart found the file nearly full.
+    // The most that one call of `Prepare` fills with zeros, even if a restart has found the current segment nearly full.
     private const int PrepareBytesMax = 4 * NextSegment.PieceBytes;
 
     private readonly IDisk _disk;
     private readonly CellLogOptions _options;
     private Segment _segment;
+
+    // The records that have been appended but not yet flushed.
     private byte[] _pending = new byte[4096];
     private int _pendingLength;
     private bool _isBroken;
     private readonly CheckpointStore _checkpoints;
+
+    // The earlier segments, each with the position of its first record and the bytes that it uses.
     private readonly List<(long First, long Bytes)> _closed;
     private NextSegment? _next;
 
-    // Bytes of records since the log was opened, with those it held then: now, at the start of a round, and when one is due.
+    // Three marks on one scale, which counts the log's bytes at opening plus all bytes appended since: the current value, the value when
+    // the current checkpoint began, and the value at which the next checkpoint is due.
     private long _appendedBytes, _roundBytes, _dueBytes;
 
-    // Until the next file is in use nothing more is prepared: there was no space.
+    // True if preparing the next segment ran out of disk space. Nothing more is prepared until the log has rolled over.
     private bool _hasGivenUp;
 
     private CellLog(IDisk disk, CellLogOptions options, Segment segment, RecoveryReport report, CheckpointStore checkpoints, List<(long First, long Bytes)> closed)
@@ -38,36 +47,43 @@ public sealed class CellLog : IDisposable
         (_disk, _options, _segment, _checkpoints, _closed) = (disk, options, segment, checkpoints, closed);
         Position = DurablePosition = report.LastPosition;
         _appendedBytes = report.Bytes;
-        // What is damaged stays so until a new checkpoint replaces it.
+        // Damage stays on disk until a new checkpoint replaces it, so that checkpoint is due at once.
         _dueBytes = report.DamagedBuckets > 0 || report.Damage.Count > 0 ? 0 : DueAfter;
     }
 
-    /// <summary>The position of the last appended record; 0 when there is none.</summary>
+    /// <summary>The position of the last appended record, or 0 if there is none.</summary>
     public long Position { get; private set; }
 
     /// <summary>The position up to which every record survives a crash.</summary>
     public long DurablePosition { get; private set; }
 
-    /// <summary>Bytes of all its files that are in use, as far as they are durable; what is preallocated beyond them does not count.</summary>
+    /// <summary>The bytes that the durable part of the log uses in all segments. Unused preallocated space doesn't count.</summary>
     public long Bytes => _closed.Sum(static file => file.Bytes) + _segment.End;
 
-    /// <summary>Bytes of the newest checkpoint.</summary>
+    /// <summary>The size of the newest checkpoint.</summary>
     public long CheckpointBytes => _checkpoints.Bytes;
 
-    /// <summary>The position up to which the newest checkpoint has it all; 0 without one.</summary>
+    /// <summary>The position up to which the newest checkpoint contains all records, or 0 if there is no checkpoint.</summary>
     public long CheckpointPosition => _checkpoints.Base;
 
-    /// <summary>True when so much was written since the last checkpoint that it is time for the next: see <see cref="Write"/>.</summary>
+    /// <summary>
+    /// True if enough has been appended since the last checkpoint that the caller should start the next one (see <see cref="Write"/>).
+    /// </summary>
     public bool IsCheckpointDue => Position > _checkpoints.Base && _appendedBytes > _dueBytes;
 
     /// <summary>
-    /// Opens the log in <paramref name="disk"/>, or starts one, and gives the newest checkpoint and then every record after it in order
-    /// to <paramref name="receiver"/>. All of them are durable afterwards.
-    /// A torn tail is cut off and reported. Throws <see cref="CorruptLogException"/> when a record that was durable cannot be read, unless
-    /// <see cref="CellLogOptions.AcceptsDamage"/> is set: then the receiver is told whose state is in doubt, a copy of the damaged file is kept aside and the
-    /// log goes on in a new one. Throws <see cref="LogFormatException"/> for another version's files, <see cref="DiskException"/>. The last
-    /// flush before a crash is beyond proof: damage to it looks like a torn tail.
+    /// Opens the log in <paramref name="disk"/>, or creates one. It passes the newest checkpoint, and then every later record in order, to
+    /// <paramref name="receiver"/>. All of them are durable when the method returns.
     /// </summary>
+    /// <remarks>
+    /// A torn tail, which is the incomplete write that a crash interrupted, is removed and reported. Damage to the last flush before a
+    /// crash can't be distinguished from a torn tail.
+    /// <para>If a record that was durable can't be read, the method throws <see cref="CorruptLogException"/>. With
+    /// <see cref="CellLogOptions.AcceptsDamage"/>, it instead tells the receiver which buckets are affected, keeps a copy of the damaged
+    /// file, and continues in a new segment.</para>
+    /// <para>It throws <see cref="LogFormatException"/> for files of another format version, and <see cref="DiskException"/> if the disk
+    /// fails.</para>
+    /// </remarks>
     public static CellLog Open(IDisk disk, CellLogOptions options, LogReceiver receiver, out RecoveryReport report)
     {
         Invariant.Holds(!options.Validate().Any(), "the options of a log are validated before it is opened");
@@ -88,18 +104,20 @@ public sealed class CellLog : IDisposable
         return new CellLog(disk, options, segment, report, checkpoints, recovery.Closed);
     }
 
-    /// <summary>As above, for a log that never had a checkpoint.</summary>
+    /// <summary>Opens a log that has never had a checkpoint, and passes each record to <paramref name="onRecord"/>.</summary>
     public static CellLog Open(IDisk disk, CellLogOptions options, Action<ReadOnlyMemory<byte>> onRecord, out RecoveryReport report) =>
         Open(disk, options, LogReceiver.WithoutCheckpoint(onRecord), out report);
 
     /// <summary>
-    /// Takes a record of at most <see cref="RecordBytesMax"/> bytes and gives its position, its ordinal from 1. It is in memory only
-    /// until a <see cref="Flush"/>, except where this file is full or too much waits: then the records before it are flushed here.
-    /// After a <see cref="DiskFullException"/> the record is not taken and the same call may be made again.
+    /// Appends a record of at most <see cref="RecordBytesMax"/> bytes, and returns its position, which counts from 1. The record stays in
+    /// memory until the next <see cref="Flush"/>. If the segment or the buffer is full, this method flushes the earlier records first.
+    /// After a <see cref="DiskFullException"/>, the record hasn't been appended, and the call can be repeated.
     /// </summary>
     public long Append(ReadOnlySpan<byte> record) => Append(record, TouchedBuckets.Every);
 
-    /// <summary>As above, with the buckets that the record tells of.</summary>
+    /// <summary>
+    /// Appends a record in the same way, and lists the buckets that it changes, so that damage to the record affects only those buckets.
+    /// </summary>
     public long Append(ReadOnlySpan<byte> record, TouchedBuckets buckets)
     {
         Invariant.Holds(!_isBroken, "a log is not used after its disk failed");
@@ -113,8 +131,8 @@ public sealed class CellLog : IDisposable
     }
 
     /// <summary>
-    /// Writes and syncs all that was appended: one write, one sync, however many records. After a <see cref="DiskFullException"/> it
-    /// may be called again; after any other failure the log is no longer usable and the process must stop.
+    /// Makes all appended records durable, with one write and one sync. After a <see cref="DiskFullException"/>, the call can be repeated.
+    /// After any other failure, the log is unusable and the process must stop.
     /// </summary>
     public void Flush()
     {
@@ -131,9 +149,9 @@ public sealed class CellLog : IDisposable
     }
 
     /// <summary>
-    /// Makes a part of the next file ready once this one is more than half full, in step with how full it is. To be called between
-    /// flushes, when nobody waits; without it a roll-over makes the whole file at once. Takes no space that a record needs: on a full
-    /// disk it gives up.
+    /// Preallocates part of the next segment once the current one is more than half full, in proportion to how full it is. Call this method
+    /// between flushes, when no caller is waiting. Without it, a rollover creates the whole file at once. On a full disk it gives up, so
+    /// that it never takes space that a record needs.
     /// </summary>
     public void Prepare()
     {
@@ -157,10 +175,13 @@ public sealed class CellLog : IDisposable
     }
 
     /// <summary>
-    /// Writes a piece of a checkpoint, between flushes; flushes first what the piece may tell of. The last piece makes the checkpoint
-    /// the newest, and the files whose records are all in it are deleted. Without space for it the round is given up and the log goes
-    /// on; any other failure is as that of a <see cref="Flush"/>. A <see cref="DiskFullException"/> is thrown only for the records.
+    /// Writes a piece of a checkpoint, after flushing any records that the piece may reflect. Call this method between flushes. The last
+    /// piece commits the checkpoint, and deletes the segments whose records it contains.
     /// </summary>
+    /// <remarks>
+    /// If the checkpoint doesn't fit on the disk, it is abandoned and the log continues. A <see cref="DiskFullException"/> is thrown only
+    /// if the records don't fit. Any other failure is fatal, as it is for <see cref="Flush"/>.
+    /// </remarks>
     public CheckpointStep Write(CheckpointPiece piece)
     {
         Invariant.Holds(!_isBroken, "a log is not used after its disk failed");
@@ -181,7 +202,7 @@ public sealed class CellLog : IDisposable
         {
             step = CheckpointStep.GivenUp;
             Guarded(_checkpoints.GiveUp);
-            // Not again at once: nothing suggests that there is more space.
+            // The retry is delayed, because nothing suggests that more space is free.
             _dueBytes = _appendedBytes + (_options.CheckpointBytes / 8);
         }
 
@@ -191,10 +212,13 @@ public sealed class CellLog : IDisposable
     /// <summary>Makes a checkpoint due, if a record was appended since the last one.</summary>
     public void HastenCheckpoint() => _dueBytes = -1;
 
-    /// <summary>Records how far the log is durable. After an orderly stop, damage to the last flush is then told from a torn tail.</summary>
+    /// <summary>
+    /// Records how far the log is durable. After a graceful shutdown, recovery can then distinguish damage to the last flush from a torn
+    /// tail.
+    /// </summary>
     internal void RecordEnd() => Guarded(() => new LogEnd(_options.Owner, _segment.First, _segment.Length, DurablePosition).Write(_disk));
 
-    /// <summary>Closes the files. Does not flush: what was not flushed was promised to nobody.</summary>
+    /// <summary>Closes the files without flushing. No caller has been told that the unflushed records are durable.</summary>
     public void Dispose()
     {
         _segment.Dispose();
@@ -206,7 +230,8 @@ public sealed class CellLog : IDisposable
 
     private long DueAfter => Math.Max(_options.CheckpointBytes, _checkpoints.Bytes);
 
-    // A file goes once the one after it begins no later than the first record to replay. The file in use stays.
+    // A segment is deleted once the next segment starts no later than the first record that recovery must replay. The current segment is
+    // never deleted.
     private void DropReplaced()
     {
         while (_closed.Count > 0 && (_closed.Count > 1 ? _closed[1].First : _segment.First) <= _checkpoints.Base + 1)
@@ -216,14 +241,14 @@ public sealed class CellLog : IDisposable
         }
     }
 
-    // The old file is complete and durable before the new one appears: only the last file can have a torn tail.
+    // The old segment is complete and durable before the new one appears, so only the last segment can have a torn tail.
     private void RollOver(int size)
     {
         Flush();
         var header = new SegmentHeader(_options.Owner, Position + 1);
         var bytes = Math.Max(NextBytes, SegmentHeader.Size + size);
         if (bytes > NextBytes) GiveUpNext();
-        // One without a record has the name of the next, which takes its place: and only a closed file can be replaced.
+        // An empty segment has the same name as the next one, which replaces it. A file must be closed before it can be replaced.
         var isReplaced = _segment.First > Position;
         if (isReplaced) _segment.Dispose();
         try
@@ -252,6 +277,7 @@ public sealed class CellLog : IDisposable
         _next = null;
     }
 
+    // Runs I/O, and leaves the log marked as broken if it throws anything other than `DiskFullException`.
     private void Guarded(Action io)
     {
         try

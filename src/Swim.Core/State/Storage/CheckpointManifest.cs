@@ -4,38 +4,44 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Names the files that make up the newest checkpoint. Replaced at one stroke, so a checkpoint is there whole or not at all.
-/// Little-endian: magic (8), format version (4), CRC-32C of the rest (4), owner (8), base (8), through (8), number of shards (4),
-/// length of meta (4), then per shard its number (4), blocks (4), position (8) and length in bytes (8), then meta.
+/// The file that lists the shard files of the newest checkpoint. It is replaced atomically, so a checkpoint exists either completely or not
+/// at all.
 /// </summary>
-/// <param name="Owner">The node whose state this is.</param>
-/// <param name="Base">What the records up to this position wrote is in the shards: they need no replay.</param>
-/// <param name="Through">The log was durable up to this position when the checkpoint became the newest.</param>
-/// <param name="Shards">Its files by shard; a shard without one holds nothing.</param>
-/// <param name="Meta">What the state core says of the node as a whole.</param>
+/// <remarks>
+/// Its little-endian fields, with their sizes in bytes, are the magic (8), the format version (4), the CRC-32C of the rest (4), the owner
+/// (8), base (8), through (8), the number of shards (4), and the length of the metadata (4). Each shard follows with its number (4), block
+/// count (4), position (8) and length (8). The metadata comes last.
+/// </remarks>
+/// <param name="Owner">The node whose state the checkpoint holds.</param>
+/// <param name="Base">
+/// The shards contain everything that the log records up to this position wrote, so those records needn't be replayed.
+/// </param>
+/// <param name="Through">The position up to which the log was durable when the checkpoint was committed.</param>
+/// <param name="Shards">The checkpoint's files, by shard. A shard without a file is empty.</param>
+/// <param name="Meta">The node-wide state, in a format that the state core defines.</param>
 internal sealed record CheckpointManifest(
     NodeId Owner, long Base, long Through, IReadOnlyDictionary<int, ShardEntry> Shards, ReadOnlyMemory<byte> Meta)
 {
-    /// <summary>The format version of the shards' files, and of this one unless it <see cref="NamesHistory"/>.</summary>
+    /// <summary>The format version of the shard files, and of the manifest unless it <see cref="NamesHistory"/>.</summary>
     public const uint Version = 1;
 
-    /// <summary>The format version of this file where it does.</summary>
+    /// <summary>The format version of a manifest that refers to history files, which release 0.3 must reject.</summary>
     public const uint VersionWithHistory = 2;
 
-    /// <summary>Its name.</summary>
+    /// <summary>The manifest's file name.</summary>
     public const string Name = "checkpoint";
 
-    /// <summary>Most bytes of <see cref="Meta"/>.</summary>
+    /// <summary>The maximum size of <see cref="Meta"/>.</summary>
     public const int MetaBytesMax = 64 << 10;
 
     private const int HeadBytes = 48, EntryBytes = 24;
 
     private static ReadOnlySpan<byte> Magic => "SWIMCKPT"u8;
 
-    /// <summary>True where a bucket may have a part in history files.</summary>
+    /// <summary>True if part of a bucket may be archived in history files.</summary>
     public bool NamesHistory { get; init; }
 
-    /// <summary>Makes it the newest, durably.</summary>
+    /// <summary>Durably replaces the manifest on disk, which commits the checkpoint.</summary>
     public void Write(IDisk disk)
     {
         Invariant.Holds(Meta.Length <= MetaBytesMax, "the node's part of a checkpoint is small");
@@ -59,12 +65,12 @@ internal sealed record CheckpointManifest(
         AtomicFile.Write(disk, Name, bytes);
     }
 
-    /// <summary>The newest checkpoint, or null where there is none. Throws when it is damaged, of another format or of another node.</summary>
+    /// <summary>Returns the manifest, or null if there is none. Throws if it is damaged or has an unknown format version.</summary>
     public static CheckpointManifest? TryRead(IDisk disk)
     {
         if (AtomicFile.TryRead(disk, Name) is not { } bytes) return null;
         if (bytes.Length < HeadBytes || !bytes.AsSpan(0, 8).SequenceEqual(Magic)) throw new CorruptLogException(Name, 0, "this is not a checkpoint");
-        // First the checksum: a flipped bit makes no other version.
+        // The checksum is verified first, so that a flipped bit isn't mistaken for another format version.
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)) != ChecksumOf(bytes)) throw new CorruptLogException(Name, 0, "the checkpoint has a bad checksum");
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
         if (version is not (Version or VersionWithHistory)) throw new LogFormatException(Name, version, VersionWithHistory);
@@ -85,13 +91,13 @@ internal sealed record CheckpointManifest(
     private static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Of(bytes[16..], Crc32C.Of(bytes[..12]));
 }
 
-/// <summary>One file of a checkpoint.</summary>
-/// <param name="Position">The base of the round that wrote it; part of its name.</param>
-/// <param name="Blocks">How many blocks it holds.</param>
-/// <param name="Bytes">Its length.</param>
+/// <summary>Describes one shard file of a checkpoint.</summary>
+/// <param name="Position">The base position of the checkpoint that wrote the file. It is part of the file's name.</param>
+/// <param name="Blocks">The number of blocks in the file.</param>
+/// <param name="Bytes">The file's length.</param>
 internal readonly record struct ShardEntry(long Position, int Blocks, long Bytes)
 {
-    /// <summary>Writes 24 bytes.</summary>
+    /// <summary>Writes the 24 bytes of the entry.</summary>
     public void Write(Span<byte> destination, int shard)
     {
         BinaryPrimitives.WriteInt32LittleEndian(destination, shard);
@@ -100,7 +106,7 @@ internal readonly record struct ShardEntry(long Position, int Blocks, long Bytes
         BinaryPrimitives.WriteInt64LittleEndian(destination[16..], Bytes);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote; gives the shard's number.</summary>
+    /// <summary>Reads the form that <see cref="Write"/> writes, and returns the shard's number.</summary>
     public static int Read(ReadOnlySpan<byte> bytes, out ShardEntry entry)
     {
         entry = new ShardEntry(

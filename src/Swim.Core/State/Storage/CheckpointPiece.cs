@@ -1,51 +1,53 @@
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// A part of a checkpoint, small enough that neither who makes it nor who writes it stalls. A round is a sequence of pieces with one
-/// <see cref="Base"/>: shard after shard, each ended by a piece with <see cref="EndsShard"/>, the last one with <see cref="EndsRound"/>.
+/// A part of a checkpoint that is small enough that neither the state core, which creates it, nor the disk thread, which writes it, stalls.
+/// Writing one checkpoint is called a round, and its pieces all have the same <see cref="Base"/>. They cover one shard (a file of up to 64
+/// buckets) after another. A shard's last piece has <see cref="EndsShard"/>, and the round's last piece has <see cref="EndsRound"/>.
 /// </summary>
-/// <param name="Base">What the round is about: each shard in it holds at least what the records up to this position wrote.</param>
-/// <param name="Through">No block in it holds anything of a record beyond this position.</param>
-/// <param name="Shard">Which shard the blocks belong to; without meaning where there are none and no shard ends.</param>
-/// <param name="Blocks">The state of whole buckets, ascending.</param>
+/// <param name="Base">The log position of the round. Each shard contains at least what the records up to this position wrote.</param>
+/// <param name="Through">The latest log position. No block in the piece contains anything from a later record.</param>
+/// <param name="Shard">The shard to which the blocks belong. It has no meaning if there are no blocks and no shard ends.</param>
+/// <param name="Blocks">The state of whole buckets, in ascending order.</param>
 public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOnlyList<CheckpointBlock> Blocks)
 {
-    /// <summary>True when the round begins with it; what an earlier one left unfinished is given up.</summary>
+    /// <summary>True for the first piece of a round. Anything that an earlier round left unfinished is discarded.</summary>
     public bool BeginsRound { get; init; }
 
-    /// <summary>True when the shard has no further blocks: its file becomes complete.</summary>
+    /// <summary>True if the shard has no further blocks, so its file is complete.</summary>
     public bool EndsShard { get; init; }
 
-    /// <summary>True when all that changed since the last checkpoint has been given: the checkpoint becomes the newest.</summary>
+    /// <summary>True for the last piece of a round, which commits the checkpoint.</summary>
     public bool EndsRound { get; init; }
 
-    /// <summary>What the checkpoint says of the node as a whole; in the last piece.</summary>
+    /// <summary>The node-wide state. Only the last piece has it.</summary>
     public ReadOnlyMemory<byte> Meta { get; init; }
 
     /// <summary>
-    /// True where a bucket may have a part in history files; in the last piece. Release 0.3 must then refuse the checkpoint.
+    /// True if part of a bucket may be archived in history files, in which case release 0.3 must reject the checkpoint. Only the last piece
+    /// sets it.
     /// </summary>
     public bool NamesHistory { get; init; }
 }
 
-/// <summary>The state of one bucket as of one position of the log, or a part of it that further blocks complete.</summary>
-/// <param name="Bucket">Which bucket.</param>
-/// <param name="Bytes">Its state, in a form that the log does not know.</param>
+/// <summary>The state of one bucket at one log position, or a part of that state that further blocks complete.</summary>
+/// <param name="Bucket">The bucket's number.</param>
+/// <param name="Bytes">The state, in a format that is opaque to the log.</param>
 public readonly record struct CheckpointBlock(int Bucket, ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>A block that is not the last of its bucket has at least so many bytes.</summary>
+    /// <summary>The minimum size of a block that isn't the last block of its bucket.</summary>
     public const int PartBytesMin = 1 << 20;
 }
 
-/// <summary>What became of a piece.</summary>
+/// <summary>The result of writing a checkpoint piece.</summary>
 public enum CheckpointStep
 {
-    /// <summary>It was written; the next one may come.</summary>
+    /// <summary>The piece was written, and the next piece can follow.</summary>
     Written,
 
-    /// <summary>It was the last one: the checkpoint is durable and the files it replaces are gone.</summary>
+    /// <summary>The piece was the last one. The checkpoint is durable, and the files that it replaces have been deleted.</summary>
     Completed,
 
-    /// <summary>There was no space: the round was given up, the one before it stands, and the log goes on.</summary>
+    /// <summary>The disk is full, so the round was abandoned. The previous checkpoint stays valid, and the log continues.</summary>
     GivenUp,
 }

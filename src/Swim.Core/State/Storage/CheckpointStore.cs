@@ -4,35 +4,39 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// The checkpoint on disk: the newest complete one, and the round that is to replace it. Files of a new round appear beside those of
-/// the newest; the manifest moves from one to the other at one stroke.
+/// Manages a log's checkpoint files: the newest complete checkpoint, and the one that is being written (a round). A checkpoint consists of
+/// shard files, each with up to 64 buckets, and a manifest that lists them. A round writes its files next to the current ones, and then
+/// replaces the manifest atomically.
 /// </summary>
 internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
 {
     private CheckpointManifest? _newest;
+
+    // The shards in which recovery found damage, and that no round has rewritten yet.
     private SortedSet<int> _damaged = [];
     private SortedDictionary<int, ShardEntry> _round = [];
     private ShardWriter? _writer;
     private ArrayBufferWriter<byte> _buffer = new();
 
-    // Files that no manifest names, and that are all there is of what they hold until there is a checkpoint again.
+    // True if the manifest is lost. Shard files that no manifest lists are then the only copy of their data, until the next checkpoint.
     private bool _hasOrphans;
 
-    /// <summary>The position up to which records need no replay; 0 without a checkpoint.</summary>
+    /// <summary>The position up to which log records needn't be replayed, or 0 if there is no checkpoint.</summary>
     public long Base => _newest?.Base ?? 0;
 
-    /// <summary>The position up to which the log was durable when the newest checkpoint was made.</summary>
+    /// <summary>The position up to which the log was durable when the newest checkpoint was committed.</summary>
     public long Through => _newest?.Through ?? 0;
 
-    /// <summary>Bytes of its files.</summary>
+    /// <summary>The total size of the checkpoint's files.</summary>
     public long Bytes => _newest?.Shards.Values.Sum(static entry => entry.Bytes) ?? 0;
 
-    /// <summary>How many buckets could not be read.</summary>
+    /// <summary>The number of buckets that couldn't be read.</summary>
     public int DamagedBuckets { get; private set; }
 
     /// <summary>
-    /// Reads the newest checkpoint. Throws where it is of another node or of another format. A manifest that is damaged or missing is told to
-    /// <paramref name="onDamage"/>, which throws or makes every bucket one in doubt; then the files give what they hold without it.
+    /// Passes the newest checkpoint to the receiver. Throws if it belongs to another node or has another format. A damaged or missing
+    /// manifest is reported to <paramref name="onDamage"/>, which either throws or marks every bucket as damaged. The shard files are then
+    /// read without the manifest.
     /// </summary>
     public void Recover(LogReceiver receiver, Action<LogDamage, string> onDamage)
     {
@@ -50,7 +54,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         }
     }
 
-    /// <summary>Removes what a round left that never became the newest.</summary>
+    /// <summary>Deletes the shard files that the manifest doesn't list, such as those of an abandoned round.</summary>
     public void DeleteLeftovers()
     {
         ShardWriter.DeleteUnfinished(disk);
@@ -59,7 +63,9 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         foreach (var name in disk.List().Where(name => Shards.IsName(name) && !named.Contains(name))) disk.Delete(name);
     }
 
-    /// <summary>Writes a piece; gives true when it made the round's checkpoint the newest. The log is durable up to what the piece tells of.</summary>
+    /// <summary>
+    /// Writes a piece, and returns true if it committed the checkpoint. The log must be durable up to everything that the piece contains.
+    /// </summary>
     public bool Write(CheckpointPiece piece, long durable)
     {
         if (piece.BeginsRound) GiveUp();
@@ -69,7 +75,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         return true;
     }
 
-    /// <summary>Gives the round up: the newest checkpoint stands, the space is free again.</summary>
+    /// <summary>Discards the current round, and frees its disk space. The newest checkpoint stays valid.</summary>
     public void GiveUp()
     {
         _writer?.Dispose();
@@ -96,7 +102,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     {
         Invariant.Holds(_writer is null, "a round ends with the end of a shard");
         Invariant.Holds(piece.Base > Base, "checkpoints go forward");
-        // What a block tells of a record that is not durable yet would survive a crash without what the record wrote elsewhere.
+        // Otherwise, a record that isn't durable yet could survive a crash in one bucket, while its writes to other buckets are lost.
         Invariant.Holds(piece.Through <= durable, "a checkpoint is never ahead of the log");
         var shards = new SortedDictionary<int, ShardEntry>();
         foreach (var (shard, entry) in _newest?.Shards ?? new Dictionary<int, ShardEntry>()) shards[shard] = entry;
@@ -127,7 +133,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         return false;
     }
 
-    // A round that never became the first leaves files too, but then the log has all its records.
+    // An unfinished first round also leaves shard files without a manifest, but then the log still starts at record 1.
     private bool IsManifestMissing() => disk.List().Any(Shards.IsName) && Segment.ListFirstPositions(disk) is [] or [> 1, ..];
 
     private void RecoverOrphans(LogReceiver receiver)
@@ -147,7 +153,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         foreach (var name in disk.List().Where(name => Shards.IsName(name) && !named.Contains(name))) DamagedFileCopy.Move(disk, name);
     }
 
-    // For a human to look at: there may be no other copy of it in the world.
+    // Damaged files are renamed for manual inspection instead of being deleted, because they may be the only copy of their data.
     private void KeepDamaged()
     {
         foreach (var shard in _damaged.Where(_round.ContainsKey))

@@ -3,10 +3,16 @@ using System.Numerics;
 
 namespace Swim.Core.Storage;
 
-/// <summary>CRC-32C (Castagnoli; RFC 3720 section 12.1) over spans, in chunks of 8 bytes where the processor has the instruction.</summary>
+/// <summary>
+/// Computes CRC-32C checksums (Castagnoli; RFC 3720, section 12.1) for the files on disk. It processes 8 bytes at a time, with a hardware
+/// instruction if the processor has one.
+/// </summary>
 internal static class Crc32C
 {
-    /// <summary>The checksum of <paramref name="bytes"/>. Starting from another checksum as <paramref name="seed"/> ties the two together.</summary>
+    /// <summary>
+    /// Returns the checksum of <paramref name="bytes"/>. Passing another checksum as <paramref name="seed"/> continues that calculation,
+    /// which ties the two together.
+    /// </summary>
     public static uint Of(ReadOnlySpan<byte> bytes, uint seed = 0)
     {
         var crc = ~seed;

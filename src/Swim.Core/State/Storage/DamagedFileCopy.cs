@@ -1,18 +1,18 @@
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Copies of damaged files, under names that the log does not use: there may be no other copy in the world of what a human can still make out in
-/// them. They stay until somebody deletes them.
+/// Preserves damaged files under names that the log doesn't use. They may be the only copy of data that an operator can still recover
+/// manually. The copies stay until an operator deletes them.
 /// </summary>
 internal static class DamagedFileCopy
 {
     private const string Prefix = "damaged-", TemporaryName = "damaged.tmp";
     private const int ChunkBytes = 1 << 20;
 
-    /// <summary>What the copy of a file is called.</summary>
+    /// <summary>Returns the name of a file's copy.</summary>
     public static string NameOf(string name) => Prefix + name;
 
-    /// <summary>Keeps a copy of a file as it is now, unless there is one. Without space for it there is none: then nothing is done and the answer is false.</summary>
+    /// <summary>Copies a file, unless a copy already exists. If the disk has no space for it, does nothing and returns false.</summary>
     public static bool Copy(IDisk disk, string name)
     {
         DeleteUnfinished(disk);
@@ -32,7 +32,7 @@ internal static class DamagedFileCopy
         return true;
     }
 
-    /// <summary>Keeps the file itself under its other name.</summary>
+    /// <summary>Preserves a file by renaming it instead of copying it.</summary>
     public static void Move(IDisk disk, string name) => disk.Rename(name, NameOf(name));
 
     private static void CopyTo(IDisk disk, string name, string copy)

@@ -4,22 +4,23 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// How far the log reaches at least. Without it, a log whose newest file is cut or missing would look like a shorter one. It is written
-/// only after what it says is durable, so it may lag behind the log but is never ahead. Format: docs/internals/protocol.md.
+/// The content of the file <c>log-end</c>, which records how far the write-ahead log is known to reach. Without it, a log whose newest file
+/// is truncated or missing would look like a shorter log. It is written only after what it describes is durable, so it can lag behind the
+/// log but is never ahead. See docs/internals/protocol.md.
 /// </summary>
-/// <param name="Owner">The node whose log it is.</param>
-/// <param name="First">The position of the first record in the newest file.</param>
+/// <param name="Owner">The node to which the log belongs.</param>
+/// <param name="First">The position of the first record in the newest log file.</param>
 /// <param name="Bytes">The length of that file, which is preallocated and never changes.</param>
-/// <param name="Through">The log was durable up to this position.</param>
+/// <param name="Through">The position up to which the log was durable.</param>
 internal sealed record LogEnd(NodeId Owner, long First, long Bytes, long Through)
 {
-    /// <summary>The name of its file.</summary>
+    /// <summary>The file's name.</summary>
     public const string Name = "log-end";
 
     private const int Size = 36;
     private const int ChecksumAt = 32;
 
-    /// <summary>Null where the file is damaged, or where there is none, as in a directory of release 0.4.0.</summary>
+    /// <summary>Reads the file. Returns null if it is damaged or doesn't exist, as in a directory of release 0.4.0.</summary>
     public static LogEnd? TryRead(IDisk disk)
     {
         if (!disk.List().Contains(Name)) return null;
@@ -33,16 +34,21 @@ internal sealed record LogEnd(NodeId Owner, long First, long Bytes, long Through
         return end.First > 0 && end.Through >= end.First - 1 ? end : null;
     }
 
-    /// <summary>As above, and null for that of another node: release 0.4.0 leaves it in a directory that it begins anew.</summary>
+    /// <summary>
+    /// Reads the file, but also returns null if it belongs to another node. Release 0.4.0 leaves the file behind when it reinitializes a
+    /// directory.
+    /// </summary>
     public static LogEnd? TryRead(IDisk disk, NodeId? owner) => TryRead(disk) is { } end && end.Owner == owner ? end : null;
 
-    /// <summary>True if the newest file that is there, whose first record is <paramref name="first"/>, is not the newest one.</summary>
+    /// <summary>
+    /// Returns true if a log file is missing after the newest existing file, whose first record is <paramref name="first"/>.
+    /// </summary>
     public bool IsMissingAfter(long first) => first < First;
 
-    /// <summary>True if the newest file that is there is shorter than it was made.</summary>
+    /// <summary>Returns true if the newest existing log file is shorter than it was when it was created.</summary>
     public bool IsCut(long first, long bytes) => first == First && bytes < Bytes;
 
-    /// <summary>Makes it durable. On a full disk the former one stays, which is still true.</summary>
+    /// <summary>Writes the file durably. On a full disk, the previous content stays, which is still a valid lower bound.</summary>
     public void Write(IDisk disk)
     {
         Span<byte> bytes = stackalloc byte[Size];
@@ -57,7 +63,7 @@ internal sealed record LogEnd(NodeId Owner, long First, long Bytes, long Through
         }
         catch (DiskFullException)
         {
-            // The next file, stop or start writes it.
+            // The next rollover, shutdown or startup writes the file.
         }
     }
 }

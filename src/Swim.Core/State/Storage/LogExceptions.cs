@@ -3,31 +3,32 @@ using System.Globalization;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// The log holds bytes that no crash explains: something that was durable has changed or is missing. Nothing was deleted or altered.
+/// Thrown when the log contains bytes that no crash can explain, because data that was durable has changed or is missing. Recovery hasn't
+/// deleted or modified anything.
 /// </summary>
 public sealed class CorruptLogException(string file, long offset, string what)
     : Exception(string.Create(CultureInfo.InvariantCulture, $"The cell log is corrupt: {what}, in {file} at offset {offset}. Nothing was changed."))
 {
-    /// <summary>True when <see cref="CellLogOptions.AcceptsDamage"/> would have opened the log without what cannot be read.</summary>
+    /// <summary>True if <see cref="CellLogOptions.AcceptsDamage"/> would have opened the log without the unreadable data.</summary>
     public bool CanGoOn { get; init; }
 
-    /// <summary>What is wrong, without the place.</summary>
+    /// <summary>A description of the problem, without its location.</summary>
     public string What { get; } = what;
 
-    /// <summary>The file it was found in.</summary>
+    /// <summary>The file in which the problem was found.</summary>
     public string File { get; } = file;
 
-    /// <summary>The offset in bytes of the first frame or header that is wrong.</summary>
+    /// <summary>The byte offset of the first invalid record or header.</summary>
     public long Offset { get; } = offset;
 }
 
-/// <summary>A log file was written by another version of this program, in a format this one does not know.</summary>
+/// <summary>Thrown when a log file was written by another version of Swim, in a format that this version doesn't support.</summary>
 public sealed class LogFormatException(string file, uint found, uint supported)
     : Exception(string.Create(CultureInfo.InvariantCulture, $"{file} has format version {found}; this program reads and writes version {supported}. Use the version that wrote it."))
 {
-    /// <summary>The file it was found in.</summary>
+    /// <summary>The file that has the unsupported format.</summary>
     public string File { get; } = file;
 
-    /// <summary>The version the file names.</summary>
+    /// <summary>The file's format version.</summary>
     public uint Found { get; } = found;
 }

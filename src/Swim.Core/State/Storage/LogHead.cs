@@ -4,40 +4,49 @@ using Swim.Core.Contract;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// What stands before each record, little-endian: magic (4), CRC-32C of the rest of the head (4), length of the record (4), its position (8),
-/// how many records before it were not yet durable when it was appended (4), CRC-32C of the record (4), how many buckets it touches (2),
-/// those buckets (2 each). Then the record. The head is checked by itself: behind a record that cannot be read it says where the next one
-/// begins and whose state is in doubt, and its magic is what a reader looks for behind a head that cannot be read.
+/// The header that precedes each record in the write-ahead log. It has its own checksum, so even if the record is damaged, the header tells
+/// where the next record begins and which buckets are affected. If the header is damaged, a reader searches for the next header's magic
+/// bytes.
 /// </summary>
-/// <param name="Size">Bytes of the head.</param>
-/// <param name="Length">Bytes of the record.</param>
-/// <param name="Position">The ordinal of the record, from 1.</param>
-/// <param name="Undurable">How many of the records before it were still waiting for the same or an earlier flush: all before those were durable, which
-/// tells a torn tail from damage.</param>
-/// <param name="Checksum">Of the record.</param>
+/// <remarks>
+/// Its little-endian fields, with their sizes in bytes, are the magic (4), the CRC-32C of the rest of the header (4), the record's length
+/// (4), its position (8), the number of earlier records that weren't yet durable (4), the record's CRC-32C (4), the number of buckets that
+/// it changes (2), and those buckets (2 each).
+/// </remarks>
+/// <param name="Size">The size of the header.</param>
+/// <param name="Length">The size of the record.</param>
+/// <param name="Position">The record's position in the log, starting at 1.</param>
+/// <param name="Undurable">
+/// How many of the preceding records weren't yet durable when this record was appended. All records before those were durable, which lets
+/// recovery distinguish damage from a write that a crash interrupted.
+/// </param>
+/// <param name="Checksum">The checksum of the record.</param>
 internal readonly record struct LogHead(int Size, uint Length, long Position, uint Undurable, uint Checksum)
 {
-    /// <summary>Bytes of a head that names no bucket.</summary>
+    /// <summary>The size of a header that lists no bucket.</summary>
     public const int SizeMin = BucketsAt + 2;
 
-    /// <summary>Bytes of the longest head.</summary>
+    /// <summary>The size of the longest header.</summary>
     public const int SizeMax = SizeMin + (2 * TouchedBuckets.NamedMax);
 
     private const int BucketsAt = 28;
 
-    /// <summary>The first bytes of each head: such as occur in no UTF-8 text.</summary>
+    /// <summary>The first bytes of each header. The sequence can't occur in UTF-8 text.</summary>
     public static ReadOnlySpan<byte> Magic => [0xC5, 0x1F, 0xFE, 0x52];
 
-    /// <summary>Bytes of head and record.</summary>
+    /// <summary>The combined size of the header and the record.</summary>
     public int FrameSize => Size + (int)Length;
 
-    /// <summary>The position up to which all was durable when this record was appended.</summary>
+    /// <summary>The position up to which the log was durable when this record was appended.</summary>
     public long DurableBefore => Position - 1 - Undurable;
 
-    /// <summary>Bytes that a record of that length takes.</summary>
+    /// <summary>Returns the combined size of a record of that length and its header.</summary>
     public static int FrameSizeOf(int length, TouchedBuckets buckets) => BucketsAt + buckets.Size + length;
 
-    /// <summary>Writes head and record to the start of <paramref name="destination"/>, which has room for them; <paramref name="seed"/> ties them to their file.</summary>
+    /// <summary>
+    /// Writes a header and its record to the start of <paramref name="destination"/>, which must be large enough. <paramref name="seed"/>
+    /// ties the checksums to one file.
+    /// </summary>
     public static void Write(Span<byte> destination, uint seed, long position, uint undurable, ReadOnlySpan<byte> record, TouchedBuckets buckets)
     {
         var size = BucketsAt + buckets.Size;
@@ -51,7 +60,7 @@ internal readonly record struct LogHead(int Size, uint Length, long Position, ui
         record.CopyTo(destination[size..]);
     }
 
-    /// <summary>Reads a head from the start of <paramref name="bytes"/>; false when there is none as it was written.</summary>
+    /// <summary>Reads a header from the start of <paramref name="bytes"/>. Returns false if there is no intact header.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, out LogHead head)
     {
         head = default;
@@ -65,6 +74,6 @@ internal readonly record struct LogHead(int Size, uint Length, long Position, ui
         return head.Length <= CellLog.RecordBytesMax && head.Position > 0 && head.Undurable < head.Position;
     }
 
-    /// <summary>The buckets that a head names which <see cref="TryRead"/> took from these bytes.</summary>
+    /// <summary>Returns the buckets that a header lists. <see cref="TryRead"/> must have accepted the same bytes.</summary>
     public static TouchedBuckets BucketsIn(ReadOnlySpan<byte> bytes) => TouchedBuckets.Read(bytes[BucketsAt..]);
 }

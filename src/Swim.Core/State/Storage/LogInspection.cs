@@ -3,63 +3,70 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
 
-/// <summary>What lies in a node's directory, looked at without changing it and without stopping at the first fault.</summary>
-/// <param name="Checkpoint">The newest checkpoint; null where there is none, or none that can be read.</param>
-/// <param name="Segments">The files of the log, in order.</param>
-/// <param name="Faults">All that is wrong; empty when a node would find everything that was durable.</param>
+/// <summary>
+/// The result of inspecting the log and checkpoint in a node's data directory. An inspection changes nothing, and continues after the first
+/// problem.
+/// </summary>
+/// <param name="Checkpoint">The newest checkpoint, or null if there is none or it can't be read.</param>
+/// <param name="Segments">The log files, in order.</param>
+/// <param name="Faults">All problems found. The list is empty if a node would recover everything that was durable.</param>
 public sealed record LogInspection(CheckpointSnapshot? Checkpoint, IReadOnlyList<SegmentLook> Segments, IReadOnlyList<LogFault> Faults)
 {
-    /// <summary>The node whose log it is; null where no file says it.</summary>
+    /// <summary>The node to which the log belongs, or null if no file identifies it.</summary>
     public NodeId? Owner { get; init; }
 
-    /// <summary>True when there is neither a log nor a checkpoint.</summary>
+    /// <summary>True if the directory has neither a log nor a checkpoint.</summary>
     public bool IsEmpty => Checkpoint is null && Segments.Count == 0 && Faults.Count == 0;
 
-    /// <summary>Looks at everything in <paramref name="disk"/>. Throws <see cref="DiskException"/> when the medium fails.</summary>
+    /// <summary>Inspects everything in <paramref name="disk"/>. Throws <see cref="DiskException"/> if the disk fails.</summary>
     public static LogInspection Of(IDisk disk) => Of(disk, LogReceiver.OfNobody);
 
-    /// <summary>As above, and gives what can be read to <paramref name="receiver"/>, as a start would.</summary>
+    /// <summary>Inspects the directory, and passes everything readable to <paramref name="receiver"/>, as a starting node would.</summary>
     public static LogInspection Of(IDisk disk, LogReceiver receiver) => new LogInspector(disk, receiver).Run();
 }
 
-/// <summary>The newest checkpoint.</summary>
-/// <param name="Position">Records up to this position need no replay.</param>
-/// <param name="Through">The log was durable up to this position when it was made.</param>
-/// <param name="Parts">Its files, by shard.</param>
+/// <summary>Describes the newest checkpoint.</summary>
+/// <param name="Position">The position up to which log records needn't be replayed.</param>
+/// <param name="Through">The position up to which the log was durable when the checkpoint was committed.</param>
+/// <param name="Parts">The checkpoint's files, sorted by shard.</param>
 public sealed record CheckpointSnapshot(long Position, long Through, IReadOnlyList<PartLook> Parts)
 {
-    /// <summary>True where it may need history files. Release 0.3 cannot read it then.</summary>
+    /// <summary>True if the checkpoint may need history files, in which case release 0.3 can't read it.</summary>
     public bool NamesHistory { get; init; }
 }
 
-/// <summary>One file of a checkpoint.</summary>
-/// <param name="File">Its name.</param>
-/// <param name="Shard">Which shard it is of.</param>
-/// <param name="Position">The checkpoint that wrote it.</param>
-/// <param name="Bytes">Its length, as it should be.</param>
-/// <param name="Buckets">How many buckets can be read.</param>
-/// <param name="Damaged">The buckets that cannot be read; where the file cannot be followed, also such as it never had.</param>
+/// <summary>Describes one file of a checkpoint.</summary>
+/// <param name="File">The file's name.</param>
+/// <param name="Shard">The shard (group of buckets) that the file holds.</param>
+/// <param name="Position">The position of the checkpoint that wrote the file.</param>
+/// <param name="Bytes">The file's expected length.</param>
+/// <param name="Buckets">The number of buckets that can be read.</param>
+/// <param name="Damaged">
+/// The buckets that can't be read. If the file's structure is damaged, this can include buckets that it never contained.
+/// </param>
 public sealed record PartLook(string File, int Shard, long Position, long Bytes, int Buckets, IReadOnlyCollection<int> Damaged);
 
-/// <summary>One file of the log.</summary>
-/// <param name="File">Its name.</param>
-/// <param name="First">The position of its first record.</param>
-/// <param name="Records">How many records can be read.</param>
-/// <param name="Used">Bytes in use by its header and those records.</param>
-/// <param name="Bytes">Its length.</param>
-/// <param name="TornBytes">Bytes at the end of the last file that a crash left of records that were never durable; a start cuts them off.</param>
+/// <summary>Describes one file of the log.</summary>
+/// <param name="File">The file's name.</param>
+/// <param name="First">The position of the file's first record.</param>
+/// <param name="Records">The number of records that can be read.</param>
+/// <param name="Used">The bytes that the file's header and those records use.</param>
+/// <param name="Bytes">The file's length.</param>
+/// <param name="TornBytes">
+/// The bytes at the end of the last file that a crash left of records that were never durable. Startup removes them.
+/// </param>
 public sealed record SegmentLook(string File, long First, long Records, long Used, long Bytes, long TornBytes);
 
-/// <summary>Something that is wrong.</summary>
-/// <param name="File">Where.</param>
-/// <param name="Message">What.</param>
+/// <summary>Describes a problem in a data directory.</summary>
+/// <param name="File">The affected file.</param>
+/// <param name="Message">A description of the problem.</param>
 /// <param name="RefusesStart">
-/// True when no node starts with it; false when one that has others does, and gets from them what is in doubt. One that has none starts only where it is
-/// told to go on with what is left.
+/// True if no node can start with this problem. If false, a node with peers starts and copies the affected buckets from them, and a node
+/// without peers starts only if it is told to accept the damage.
 /// </param>
 public sealed record LogFault(string File, string Message, bool RefusesStart);
 
-/// <summary>Reads the files of one directory; used once.</summary>
+/// <summary>Reads all log and checkpoint files of a directory to produce a <c>LogInspection</c>. An instance is used once.</summary>
 internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
 {
     private readonly List<LogFault> _faults = [];
@@ -68,7 +75,7 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
     private CheckpointManifest? _manifest;
     private LogEnd? _known;
 
-    /// <summary>Reads everything.</summary>
+    /// <summary>Runs the inspection.</summary>
     public LogInspection Run()
     {
         var checkpoint = Guarded(CheckpointManifest.Name, LookAtCheckpoint);
@@ -124,7 +131,7 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         return new PartLook(reader.Name, shard, entry.Position, entry.Bytes, buckets, damaged);
     }
 
-    // One file may not be able to say it.
+    // Reads the owner from a log file's header. That header may be damaged, so the caller tries each file in turn.
     private object? OwnerIn(long first)
     {
         using var file = disk.Open(Segment.NameOf(first));
@@ -147,7 +154,7 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         return new SegmentLook(file.Name, first, walk.Records, walk.End, file.Length, firstOfNext is null ? walk.TornBytes : 0);
     }
 
-    // What the checkpoint has needs no record.
+    // Records that the checkpoint already contains are skipped.
     private void Take(long position, ReadOnlyMemory<byte> record)
     {
         if (position > (_manifest?.Base ?? 0)) receiver.OnRecord(position, record);

@@ -2,14 +2,14 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
 
-/// <summary>Finds out whose log a directory holds, without changing it.</summary>
+/// <summary>Determines which node a data directory's log belongs to, without changing the directory.</summary>
 internal static class LogOwner
 {
     /// <summary>True if the directory has a log file or a checkpoint.</summary>
     public static bool HasLog(IDisk disk) =>
         disk.List().Any(static name => name == CheckpointManifest.Name || Segment.TryParseName(name, out _));
 
-    /// <summary>The node that the newest readable header names; null where there is none.</summary>
+    /// <summary>Returns the node that the newest readable header identifies, or null if there is none.</summary>
     public static NodeId? Of(IDisk disk)
     {
         foreach (var first in Enumerable.Reverse(Segment.ListFirstPositions(disk)))

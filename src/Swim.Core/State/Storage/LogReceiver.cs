@@ -3,25 +3,26 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Who takes in what a log holds when it is opened: first the newest checkpoint, then the records. Bytes are valid only during the call. A
-/// record may tell again what a block told: both are to be merged. Damage is told where it is met, so what came before it was whole.
+/// The callbacks that receive a log's content when the log is opened: first the newest checkpoint, and then the records. The bytes are
+/// valid only during a call. A record can repeat what a checkpoint block already contained, so both must be merged idempotently. Damage is
+/// reported when it is found, so everything received before it was intact.
 /// </summary>
-/// <param name="OnRecord">A record and its position.</param>
+/// <param name="OnRecord">Receives a record's position and content.</param>
 public sealed record LogReceiver(Action<long, ReadOnlyMemory<byte>> OnRecord)
 {
-    /// <summary>What the checkpoint says of the node as a whole.</summary>
+    /// <summary>Receives the checkpoint's node-wide state.</summary>
     public required Action<ReadOnlyMemory<byte>> OnMeta { get; init; }
 
-    /// <summary>The state of a bucket.</summary>
+    /// <summary>Receives a bucket's number and its state from the checkpoint.</summary>
     public required Action<int, ReadOnlyMemory<byte>> OnBlock { get; init; }
 
-    /// <summary>A part of the state of this bucket, or all of it, cannot be read: only others still have it.</summary>
+    /// <summary>Called when some or all of a bucket's state can't be read, so that only other nodes still have it.</summary>
     public required Action<int> OnDamagedBucket { get; init; }
 
-    /// <summary>As above, for every bucket there may be: nobody can tell whose state it was.</summary>
+    /// <summary>Called when unreadable data may have belonged to any bucket.</summary>
     public required Action OnAllDamaged { get; init; }
 
-    /// <summary>For whoever wants to know only whether it can be read.</summary>
+    /// <summary>A receiver that ignores everything, for a caller that only checks whether the log can be read.</summary>
     public static LogReceiver OfNobody { get; } = new(static (_, _) => { })
     {
         OnMeta = static _ => { },
@@ -30,7 +31,7 @@ public sealed record LogReceiver(Action<long, ReadOnlyMemory<byte>> OnRecord)
         OnAllDamaged = static () => { },
     };
 
-    /// <summary>For a log that never had a checkpoint: finding one breaks the rule of whoever opens it.</summary>
+    /// <summary>Creates a receiver for a log that has never had a checkpoint. Finding a checkpoint violates an invariant.</summary>
     public static LogReceiver WithoutCheckpoint(Action<ReadOnlyMemory<byte>> onRecord) => new((_, record) => onRecord(record))
     {
         OnMeta = static _ => Invariant.Holds(false, "this log has no checkpoint"),

@@ -1,9 +1,9 @@
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Opens the files of a log: gives the newest checkpoint and then every record that is not in it to the caller in order, cuts off a
-/// torn tail and returns the file that takes the next record. Running it again, also after a crash on the way, gives the same. A file with
-/// damage is never written to again: the log goes on in a new one.
+/// Recovers a write-ahead log when it is opened. It passes the newest checkpoint and then every later record to the receiver in order,
+/// removes any torn tail (the incomplete write that a crash interrupted), and returns the segment (log file) that takes the next record.
+/// Recovery is idempotent, even if it crashes partway. A damaged segment is never written again, so the log continues in a new one.
 /// </summary>
 internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceiver receiver, CheckpointStore checkpoints)
 {
@@ -16,10 +16,12 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
     private string? _tornFile;
     private long _tornOffset;
 
-    /// <summary>The files before the one that takes the next record, in order, each with its first position and the bytes in use.</summary>
+    /// <summary>
+    /// The segments before the one that takes the next record, in order, each with its first position and the bytes that it uses.
+    /// </summary>
     public List<(long First, long Bytes)> Closed { get; } = [];
 
-    /// <summary>Recovers; the log is durable up to the last record when this returns.</summary>
+    /// <summary>Runs the recovery. When it returns, the log is durable up to its last record.</summary>
     public Segment Run(out RecoveryReport report)
     {
         checkpoints.Recover(receiver, OnDamage);
@@ -29,10 +31,10 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         firsts.RemoveRange(0, replaced.Count);
         LookAtStart(firsts);
         var last = RecoverSegments(firsts);
-        // Left there by a crash, and only now known to be of no use.
+        // A crash has left these files behind. Only now is it certain that they aren't needed.
         foreach (var first in replaced) disk.Delete(Segment.NameOf(first));
         checkpoints.DeleteLeftovers();
-        // What the callers now build upon may so far be only in the system's cache, left there by a process that died.
+        // The recovered records may be only in the operating system's cache, if the previous process died before it synced them.
         last.File.SyncData();
         disk.SyncDirectory();
         report = new RecoveryReport(Closed.Count + 1, _position, _droppedBytes, _tornFile, _tornOffset, Closed.Sum(static file => file.Bytes) + last.End)
@@ -46,7 +48,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         return last;
     }
 
-    // What should be there and is not at all.
+    // Reports log files that should exist but are missing entirely.
     private void LookAtStart(List<long> firsts)
     {
         var start = checkpoints.Base + 1;
@@ -76,7 +78,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         var last = RecoverSegment(firsts[^1], null, out var isDamaged);
         if (!isDamaged) return last;
         last.Dispose();
-        // One in which nothing was found makes room, by its copy, for the new one of the same name.
+        // A damaged segment without any record is replaced by a new one with the same name. Its copy has already been saved.
         if (last.First <= _position) Closed.Add((last.First, last.End));
         return Begin();
     }
@@ -120,7 +122,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
     {
         if (!options.AcceptsDamage) throw new CorruptLogException(damage.File, damage.Offset, what) { CanGoOn = true };
         if (++_damages <= RecoveryReport.DamageMax) _damage.Add(damage);
-        // What the checkpoint has needs no record.
+        // Losing records that the checkpoint already contains affects no bucket.
         if (damage.Records > 0 && damage.Last <= checkpoints.Base) return;
         if (damage.Buckets is null) receiver.OnAllDamaged();
         foreach (var bucket in damage.Buckets ?? []) receiver.OnDamagedBucket(bucket);
@@ -131,9 +133,10 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         var torn = walk.TornBytes;
         if (torn == 0) return;
         (_droppedBytes, _tornFile, _tornOffset) = (torn, file.Name, walk.End);
-        // Nothing is written to it any more, and its readers stop where the next file begins.
+        // A damaged segment is never written again, and later readers stop where the next segment begins.
         if (isDamaged) return;
-        // Zeroed, not only passed over: a whole frame in there could otherwise follow a later record and be taken for real.
+        // The tail must be overwritten, not just skipped. Otherwise, an intact record in it could end up after a later record and be
+        // mistaken for a real one.
         var zeros = new byte[Math.Min(torn, 1 << 20)];
         for (var at = walk.End; at < walk.End + torn; at += zeros.Length)
             file.Write(at, zeros.AsSpan(0, (int)Math.Min(zeros.Length, walk.End + torn - at)));

@@ -1,12 +1,12 @@
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// The file that will follow the log's last one, made ready a piece at a time, so that no flush waits for all of it at once. Until it
-/// is used it has a temporary name, and a crash leaves nothing but that.
+/// The next file of the write-ahead log while it is being preallocated. It is filled with zeros a piece at a time, so that no flush has to
+/// wait for the whole file. It has a temporary name until it is used, so a crash leaves only a temporary file.
 /// </summary>
 internal sealed class NextSegment : IDisposable
 {
-    /// <summary>How much is zeroed and synced at once, in bytes.</summary>
+    /// <summary>The number of bytes that are zeroed and synced at a time.</summary>
     public const int PieceBytes = 1 << 20;
 
     private static readonly byte[] _zeros = new byte[PieceBytes];
@@ -14,7 +14,7 @@ internal sealed class NextSegment : IDisposable
     private readonly IDiskFile _file;
     private readonly long _bytes;
 
-    /// <summary>Begins a file that is to have <paramref name="bytes"/>.</summary>
+    /// <summary>Creates the temporary file, which will grow to <paramref name="bytes"/>.</summary>
     public NextSegment(IDisk disk, long bytes)
     {
         Segment.DeleteUnfinished(disk);
@@ -22,10 +22,10 @@ internal sealed class NextSegment : IDisposable
         _file = disk.Create(Segment.NextName, 0);
     }
 
-    /// <summary>How many bytes are zeroed and durable.</summary>
+    /// <summary>The number of bytes that are zeroed and durable.</summary>
     public long Zeroed { get; private set; }
 
-    /// <summary>Goes on until at least <paramref name="bytes"/>, or the whole, are zeroed and durable.</summary>
+    /// <summary>Continues until at least <paramref name="bytes"/>, or the whole file, are zeroed and durable.</summary>
     public void ZeroTo(long bytes)
     {
         var end = Math.Min(bytes, _bytes);
@@ -38,7 +38,7 @@ internal sealed class NextSegment : IDisposable
         }
     }
 
-    /// <summary>Zeroes what is left and makes it the file that starts with the record <paramref name="header"/> names.</summary>
+    /// <summary>Zeroes the rest of the file, writes <paramref name="header"/>, and gives the file its final name.</summary>
     public Segment Become(SegmentHeader header)
     {
         ZeroTo(_bytes);
@@ -47,13 +47,13 @@ internal sealed class NextSegment : IDisposable
         return Segment.Appear(_disk, header, seed);
     }
 
-    /// <summary>Gives up: the space it took is free again.</summary>
+    /// <summary>Deletes the file, which frees its disk space.</summary>
     public void Discard()
     {
         _file.Dispose();
         Segment.DeleteUnfinished(_disk);
     }
 
-    /// <summary>Closes the file, whatever its state; the next start removes it.</summary>
+    /// <summary>Closes the file in whatever state it is. The next startup deletes it.</summary>
     public void Dispose() => _file.Dispose();
 }

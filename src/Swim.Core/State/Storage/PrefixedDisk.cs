@@ -1,6 +1,9 @@
 namespace Swim.Core.Storage;
 
-/// <summary>The files of a directory whose names begin alike, as a directory of their own: without that beginning.</summary>
+/// <summary>
+/// Presents the files whose names have a common prefix as a separate directory, in which the names don't have that prefix. It is used to
+/// open a quarantined log.
+/// </summary>
 public sealed class PrefixedDisk(IDisk disk, string prefix) : IDisk
 {
     /// <inheritdoc/>

@@ -4,25 +4,30 @@ using System.Globalization;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// What a node does with its log when it learns that it was removed: nothing of it may take part any more, and nothing of it may be
-/// lost. It is marked at once, and at the next start, before anything is read, its files get other names; so a crash at any moment
-/// leaves the old log whole under one name or the other. The files stay until all they hold is known to be held by others.
+/// Quarantines the log of a node that has been removed from its cluster. The old data must no longer take part in replication, but must not
+/// be lost either. The files stay until other nodes are known to have everything in them.
 /// </summary>
+/// <remarks>
+/// The removal is first recorded in a marker file. At the next startup, before anything is read, the log's files are renamed with the
+/// prefix <c>aside-EPOCH-</c>. A crash at any moment therefore leaves each file intact under one name or the other. An epoch is a node's
+/// startup counter.
+/// </remarks>
 public static class QuarantinedLog
 {
     private const string Mark = "removed";
     private const string Since = "state-since";
     private const string Prefix = "aside-";
 
-    /// <summary>The node was removed as it was up to <paramref name="epoch"/>: at the next start its log is put aside.</summary>
+    /// <summary>Records that the node was removed as of <paramref name="epoch"/>, so that the next startup quarantines its log.</summary>
     public static void MarkRemoved(IDisk disk, ulong epoch) => Write(disk, Mark, epoch);
 
-    /// <summary>True from <see cref="MarkRemoved"/> until the log is set aside.</summary>
+    /// <summary>Returns true from <see cref="MarkRemoved"/> until the log has been quarantined.</summary>
     public static bool IsMarkedRemoved(IDisk disk) => disk.List().Contains(Mark);
 
     /// <summary>
-    /// At a start with boot counter <paramref name="epoch"/>, before the log is opened: puts the files aside if they are marked. Gives the
-    /// epoch in which the present state began; 0 where that was the first one. <paramref name="keep"/> names the files that are not the log's.
+    /// Quarantines the log if it is marked. Call this method at startup with the new <paramref name="epoch"/>, before opening the log.
+    /// <paramref name="keep"/> lists the files that don't belong to the log. Returns the epoch in which the node's current state began, or
+    /// 0 if that was its first epoch.
     /// </summary>
     public static ulong Prepare(IDisk disk, ulong epoch, IReadOnlyCollection<string> keep)
     {
@@ -30,7 +35,7 @@ public static class QuarantinedLog
         var since = Read(disk, Since);
         if (!names.Contains(Mark)) return since;
         var removed = Read(disk, Mark);
-        // Before the first file moves: after a crash on the way it goes on under the same name.
+        // The epoch is saved before the first file is renamed, so that a restart after a crash continues with the same prefix.
         if (since <= removed) Write(disk, Since, since = Math.Max(epoch, removed + 1));
         var prefix = PrefixOf(since);
         foreach (var name in names.Where(name => !IsOwn(name) && !name.StartsWith(Prefix, StringComparison.Ordinal) && !keep.Any(kept => name == kept || name == AtomicFile.TemporaryOf(kept))))
@@ -44,7 +49,10 @@ public static class QuarantinedLog
         return since;
     }
 
-    /// <summary>Gives all that lies aside to <paramref name="receiver"/>, the oldest log first; returns how many logs cannot be read. They stay where they are.</summary>
+    /// <summary>
+    /// Passes all quarantined logs to <paramref name="receiver"/>, oldest first. Returns the number of logs that can't be read, which stay
+    /// on disk.
+    /// </summary>
     public static int Read(IDisk disk, CellLogOptions options, LogReceiver receiver)
     {
         var unreadable = 0;
@@ -63,7 +71,7 @@ public static class QuarantinedLog
         return unreadable;
     }
 
-    /// <summary>Deletes all that lies aside: others hold it.</summary>
+    /// <summary>Deletes all quarantined logs, once other nodes have their data.</summary>
     public static void Delete(IDisk disk)
     {
         foreach (var name in disk.List().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal))) disk.Delete(name);

@@ -1,29 +1,31 @@
 namespace Swim.Core.Storage;
 
-/// <summary>What opening a log found.</summary>
-/// <param name="Segments">How many files the log has.</param>
-/// <param name="LastPosition">The position of the last record; 0 for an empty log.</param>
-/// <param name="DroppedBytes">Bytes of the torn tail that were cut off: what a crash left of records that were never durable.</param>
+/// <summary>Describes what recovery found when it opened a log.</summary>
+/// <param name="Segments">The number of log files.</param>
+/// <param name="LastPosition">The position of the last record, or 0 for an empty log.</param>
+/// <param name="DroppedBytes">
+/// The size of the torn tail that was removed, which is what a crash left of records that were never durable.
+/// </param>
 /// <param name="TornFile">The file whose tail was torn, or null.</param>
-/// <param name="TornOffset">Where the tail was cut, in bytes from the start of that file.</param>
-/// <param name="Bytes">The bytes of all files that are in use: their headers and records.</param>
+/// <param name="TornOffset">The byte offset in that file at which the torn tail began.</param>
+/// <param name="Bytes">The bytes that headers and records use in all log files.</param>
 public sealed record RecoveryReport(int Segments, long LastPosition, long DroppedBytes, string? TornFile, long TornOffset, long Bytes)
 {
-    /// <summary>Records up to this position came from the checkpoint; 0 without one.</summary>
+    /// <summary>The position up to which the state came from the checkpoint, or 0 if there was no checkpoint.</summary>
     public long CheckpointPosition { get; init; }
 
-    /// <summary>Bytes of the checkpoint's files.</summary>
+    /// <summary>The total size of the checkpoint's files.</summary>
     public long CheckpointBytes { get; init; }
 
-    /// <summary>How many records were replayed.</summary>
+    /// <summary>The number of records that were replayed.</summary>
     public long Replayed { get; init; }
 
-    /// <summary>How many buckets of the checkpoint could not be read.</summary>
+    /// <summary>The number of buckets in the checkpoint that couldn't be read.</summary>
     public int DamagedBuckets { get; init; }
 
-    /// <summary>The places of the log that were durable and could not be read, the first <see cref="DamageMax"/> of them one by one.</summary>
+    /// <summary>The ranges of the log that were durable but couldn't be read. Only the first <see cref="DamageMax"/> are listed.</summary>
     public IReadOnlyList<LogDamage> Damage { get; init; } = [];
 
-    /// <summary>How many places are named.</summary>
+    /// <summary>The maximum number of entries in <see cref="Damage"/>.</summary>
     public const int DamageMax = 256;
 }

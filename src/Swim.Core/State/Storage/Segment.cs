@@ -2,26 +2,26 @@ using System.Globalization;
 
 namespace Swim.Core.Storage;
 
-/// <summary>One file of the log and the place where its next frame goes.</summary>
-/// <param name="File">The open file; its length was taken and zeroed at creation.</param>
-/// <param name="First">The position of its first record.</param>
-/// <param name="Seed">The checksum of its header, which seeds those of its frames.</param>
-/// <param name="End">Where the next frame goes, in bytes from the start.</param>
+/// <summary>One open file of the write-ahead log, with the offset at which its next record goes.</summary>
+/// <param name="File">The open file, which was preallocated and filled with zeros when it was created.</param>
+/// <param name="First">The position of the file's first record.</param>
+/// <param name="Seed">The checksum of the file's header, which seeds the checksums of its records.</param>
+/// <param name="End">The byte offset at which the next record goes.</param>
 internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) : IDisposable
 {
-    /// <summary>What a file is called until it is complete.</summary>
+    /// <summary>The name of a new file until it is complete.</summary>
     public const string NextName = "cells-next.tmp";
 
     private const string Prefix = "cells-", Suffix = ".log";
 
-    /// <summary>Bytes of the file; asked of it once, since that goes to the system and each record needs it.</summary>
+    /// <summary>The file's length. It is cached, because every append needs it and reading it is a system call.</summary>
     public long Length { get; } = File.Length;
 
-    /// <summary>The name of the file whose first record is <paramref name="firstPosition"/>.</summary>
+    /// <summary>Returns the name of the file whose first record is <paramref name="firstPosition"/>.</summary>
     public static string NameOf(long firstPosition) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}{firstPosition:x16}{Suffix}");
 
-    /// <summary>The first positions of all files of the log, in order. Files with other names are none of its business.</summary>
+    /// <summary>Returns the first position of each log file, in ascending order. Files with other names are ignored.</summary>
     public static List<long> ListFirstPositions(IDisk disk)
     {
         var found = new List<long>();
@@ -34,8 +34,8 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
     }
 
     /// <summary>
-    /// Creates a file that starts with the record <paramref name="header"/> names. It is prepared under a temporary name and appears
-    /// complete or not at all, so a crash on the way leaves nothing but that temporary file.
+    /// Creates a log file with the given <paramref name="header"/>. It is prepared under a temporary name, so a crash leaves either a
+    /// complete file or only the temporary one.
     /// </summary>
     public static Segment Create(IDisk disk, SegmentHeader header, long bytes)
     {
@@ -45,7 +45,7 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
         return Appear(disk, header, seed);
     }
 
-    /// <summary>Makes the header durable, and all that was written to the file before; gives its checksum.</summary>
+    /// <summary>Writes the header, makes the whole file durable, and returns the header's checksum.</summary>
     public static uint WriteHeader(IDiskFile file, SegmentHeader header)
     {
         var head = new byte[SegmentHeader.Size];
@@ -55,29 +55,29 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
         return seed;
     }
 
-    /// <summary>Gives the complete and closed temporary file its name.</summary>
+    /// <summary>Renames the complete and closed temporary file to its final name, and opens it.</summary>
     public static Segment Appear(IDisk disk, SegmentHeader header, uint seed)
     {
         var name = NameOf(header.FirstPosition);
         disk.Rename(NextName, name);
         disk.SyncDirectory();
-        // Opened anew, so that its errors name it as the operator finds it.
+        // Reopening also makes error messages use the file's final name.
         return new Segment(disk.Open(name), header.FirstPosition, seed, SegmentHeader.Size);
     }
 
-    /// <summary>Removes what a crash left of a file that was not complete.</summary>
+    /// <summary>Deletes any temporary file that a crash has left.</summary>
     public static void DeleteUnfinished(IDisk disk)
     {
         if (disk.List().Contains(NextName)) disk.Delete(NextName);
     }
 
-    /// <summary>True when <paramref name="bytes"/> more fit.</summary>
+    /// <summary>Returns true if <paramref name="bytes"/> more bytes fit in the file.</summary>
     public bool HasRoom(long bytes) => End + bytes <= Length;
 
     /// <inheritdoc/>
     public void Dispose() => File.Dispose();
 
-    /// <summary>False for the name of any other file.</summary>
+    /// <summary>Parses the name of a log file. Returns false for the name of any other file.</summary>
     internal static bool TryParseName(string name, out long position)
     {
         position = 0;

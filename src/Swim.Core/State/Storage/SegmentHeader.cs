@@ -4,20 +4,21 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// The first 32 bytes of every log file, little-endian: magic (8), format version (4), CRC-32C of the rest (4), owner (8), position
-/// of the first record (8). The checksum seeds those of the frames, so a frame is valid only in the file it was written to.
+/// The first 32 bytes of every log file. Its little-endian fields, with their sizes in bytes, are the magic (8), the format version (4),
+/// the CRC-32C of the rest (4), the owning node (8), and the position of the first record (8). The checksum seeds the checksums of the
+/// records, so a record is valid only in the file to which it was written.
 /// </summary>
 internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition)
 {
-    /// <summary>Bytes on disk.</summary>
+    /// <summary>The header's size on disk.</summary>
     public const int Size = 32;
 
-    /// <summary>The one format version this program reads and writes.</summary>
+    /// <summary>The only format version that this release reads and writes.</summary>
     public const uint Version = 2;
 
     private static ReadOnlySpan<byte> Magic => "SWIMCELL"u8;
 
-    /// <summary>Writes the header and gives its checksum.</summary>
+    /// <summary>Writes the header, and returns its checksum.</summary>
     public uint Write(Span<byte> destination)
     {
         Magic.CopyTo(destination);
@@ -30,8 +31,9 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition)
     }
 
     /// <summary>
-    /// True when the header of <paramref name="file"/> is this one. False when it is damaged: then all that it says is known anyhow. Throws where it
-    /// is whole and another: <see cref="LogFormatException"/>, or <see cref="CorruptLogException"/> for another node's or another place's file.
+    /// Returns true if <paramref name="file"/> begins with this header. Returns false if the file's header is damaged, which loses nothing
+    /// because its content is already known. If the header is intact but different, throws <see cref="LogFormatException"/> for another
+    /// version, or <see cref="CorruptLogException"/> for another node or position.
     /// </summary>
     public bool IsAtStartOf(IDiskFile file)
     {
@@ -42,7 +44,10 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition)
         return true;
     }
 
-    /// <summary>The header of <paramref name="file"/>; null when it is damaged. Throws for another format version: the header's own form never changes.</summary>
+    /// <summary>
+    /// Reads the header of <paramref name="file"/>, or returns null if it is damaged. Throws for another format version, which is
+    /// detectable because the header's own layout never changes.
+    /// </summary>
     public static SegmentHeader? TryRead(IDiskFile file)
     {
         Span<byte> bytes = stackalloc byte[Size];
@@ -52,7 +57,7 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition)
     private static SegmentHeader? TryRead(IDiskFile file, Span<byte> bytes)
     {
         if (file.Read(0, bytes) < Size || !bytes[..8].SequenceEqual(Magic)) return null;
-        // First the checksum: a flipped bit makes no other version.
+        // The checksum is verified first, so that a flipped bit isn't mistaken for another format version.
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) != ChecksumOf(bytes)) return null;
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
         if (version != Version) throw new LogFormatException(file.Name, version, Version);
@@ -61,7 +66,7 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition)
             BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]));
     }
 
-    /// <summary>The checksum of the header, which seeds those of the frames.</summary>
+    /// <summary>The header's checksum, which seeds the checksums of the records.</summary>
     public uint Seed => Write(stackalloc byte[Size]);
 
     private static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Of(bytes[16..Size], Crc32C.Of(bytes[..12]));

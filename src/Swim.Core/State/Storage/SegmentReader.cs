@@ -2,7 +2,10 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Storage;
 
-/// <summary>Reads the frames of one file through a sliding window. Allocates only for lengths checked against the file and the record cap.</summary>
+/// <summary>
+/// Reads the records of one log file through a sliding buffer. It allocates only for lengths that it has checked against the file's size
+/// and the record size limit, so a damaged file can't cause a huge allocation.
+/// </summary>
 internal sealed class SegmentReader(IDiskFile file, uint seed)
 {
     private const int WindowBytes = 1 << 20;
@@ -18,11 +21,16 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
     /// <summary>The file's length.</summary>
     public long Length => _length;
 
-    /// <summary>Reads the head at <paramref name="offset"/>; false when there is none whose record would lie in the file.</summary>
+    /// <summary>
+    /// Reads the record header at <paramref name="offset"/>. Returns false if it is invalid, or if its record would extend beyond the file.
+    /// </summary>
     public bool TryReadHead(long offset, out LogHead head) =>
         LogHead.TryRead(Peek(offset, LogHead.SizeMax).Span, seed, out head) && head.Length <= _length - offset - head.Size;
 
-    /// <summary>Reads the record of the head at <paramref name="offset"/>; false when it is not as it was written. Valid until the next call.</summary>
+    /// <summary>
+    /// Reads the record whose header is at <paramref name="offset"/>. Returns false if the record is damaged. The bytes are valid until the
+    /// next call.
+    /// </summary>
     public bool TryReadRecord(long offset, in LogHead head, out ReadOnlyMemory<byte> record)
     {
         var frame = Peek(offset, head.FrameSize);
@@ -30,12 +38,15 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
         return frame.Length == head.FrameSize && Crc32C.Of(record.Span, seed) == head.Checksum;
     }
 
-    /// <summary>The buckets that the head at <paramref name="offset"/> names, which was read before.</summary>
+    /// <summary>
+    /// Returns the buckets that the header at <paramref name="offset"/> lists. That header must have been read successfully.
+    /// </summary>
     public TouchedBuckets BucketsAt(long offset) => LogHead.BucketsIn(Peek(offset, LogHead.SizeMax).Span);
 
     /// <summary>
-    /// The heads in [<paramref name="offset"/>, <paramref name="end"/>), wherever they begin: lengths on the way cannot be trusted. Only such as can
-    /// follow the missing record.
+    /// Searches for intact headers at any offset from <paramref name="offset"/> up to <paramref name="end"/>, because lengths can't be
+    /// trusted after damage. It returns only headers whose position is plausible, given that the record at position
+    /// <paramref name="missing"/> couldn't be read.
     /// </summary>
     public IEnumerable<(long Offset, LogHead Head)> HeadsFrom(long offset, long end, long missing)
     {
@@ -45,7 +56,7 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
         }
     }
 
-    /// <summary>The end of the last byte at or after <paramref name="offset"/> that is not zero; <paramref name="offset"/> when all are.</summary>
+    /// <summary>Returns the offset after the last nonzero byte, or <paramref name="offset"/> if only zeros follow it.</summary>
     public long EndOfData(long offset)
     {
         var end = offset;
@@ -60,7 +71,7 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
         return end;
     }
 
-    // Where the next magic begins; end when there is none.
+    // Returns the offset of the next magic bytes, or `end` if there are none.
     private long FindMagic(long offset, long end)
     {
         while (offset < end)
@@ -74,7 +85,7 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
         return end;
     }
 
-    // Up to count bytes at offset, fewer only at the end of the file; valid until the next call.
+    // Returns `count` bytes at the offset, or fewer at the end of the file. They are valid until the next call.
     private ReadOnlyMemory<byte> Peek(long offset, int count)
     {
         if (offset < _windowStart || offset + count > _windowStart + _windowLength) Fill(offset, count);

@@ -1,46 +1,51 @@
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Goes through the records of one file, in order: gives those that are as they were written, steps over those that were durable and are
-/// not, and stops at the end or at a torn tail. Behind a record with a good head it goes on where the head says; behind a bad head at the
-/// next good one. Used once.
+/// Scans the records of one log file in order during recovery or inspection. It reports intact records, skips and reports damaged ones, and
+/// stops at the end of the data or at a torn tail. An instance is used once.
 /// </summary>
-/// <param name="reader">The file.</param>
-/// <param name="first">The position of its first record.</param>
-/// <param name="firstOfNext">That of the file after it; null where it is the last.</param>
-/// <param name="through">What else is known to have been durable.</param>
+/// <remarks>
+/// An unreadable record counts as damage if it is known to have been durable. Otherwise, it is a torn tail, which is a write that a crash
+/// interrupted. After a damaged record with an intact header, the scan continues where the header says. After a damaged header, it
+/// continues at the next intact header.
+/// </remarks>
+/// <param name="reader">The reader of the file.</param>
+/// <param name="first">The position of the file's first record.</param>
+/// <param name="firstOfNext">The position of the next file's first record, or null if this is the last file.</param>
+/// <param name="through">A position up to which the log is known from other sources, such as the checkpoint, to have been durable.</param>
 internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstOfNext, long through)
 {
+    // The position up to which records were durable. It is computed when the first unreadable record is found.
     private long? _durable;
     private bool _hasPassedLostEnd;
 
-    /// <summary>The last record that was passed, read or not.</summary>
+    /// <summary>The position of the last record that was read or skipped.</summary>
     public long Position { get; private set; } = first - 1;
 
-    /// <summary>How many records were read.</summary>
+    /// <summary>The number of records that were read.</summary>
     public long Records { get; private set; }
 
-    /// <summary>Where the next record would begin.</summary>
+    /// <summary>The byte offset at which the next record would begin.</summary>
     public long End { get; private set; } = SegmentHeader.Size;
 
-    /// <summary>Called with each record and its position; the bytes are valid only during the call.</summary>
+    /// <summary>Called with each record's position and content. The bytes are valid only during the call.</summary>
     public required Action<long, ReadOnlyMemory<byte>> OnRecord { get; init; }
 
-    /// <summary>Called with each place that cannot be read; one that throws ends the walk.</summary>
+    /// <summary>Called with each range that can't be read. If it throws, the scan ends.</summary>
     public required Action<LogDamage> OnDamage { get; init; }
 
-    /// <summary>How far the log is known to reach. It counts only for the last file.</summary>
+    /// <summary>How far the log is known to reach. It applies only to the last file.</summary>
     public LogEnd? Known { get; init; }
 
-    /// <summary>Bytes behind <see cref="End"/> that are not zero: a torn tail, in the last file.</summary>
+    /// <summary>The number of bytes from <see cref="End"/> through the last nonzero byte. In the last file, they are a torn tail.</summary>
     public long TornBytes => reader.EndOfData(End) - End;
 
-    /// <summary>Goes to the end.</summary>
+    /// <summary>Scans the whole file.</summary>
     public void Run()
     {
         while (Position + 1 != firstOfNext && Step())
         {
-            // Each step passes at least one record.
+            // Each step advances by at least one record.
         }
 
         if (LostEnd() is { } what) PassLostEnd(what);
@@ -62,7 +67,7 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
         return true;
     }
 
-    // There is no head, so nobody knows what was written here.
+    // Without a header, it is unknown what was written here, so any bucket may be affected.
     private bool PassUnknown()
     {
         if (!WasDurable(Position + 1)) return false;
@@ -79,7 +84,8 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
         return true;
     }
 
-    // No record begins with a zero. So a cut has taken none if only zeros lie between it and the last record.
+    // Returns why the end of the log is lost, or null. No record begins with a zero byte, so a truncation has removed no record if only
+    // zeros lie between it and the last record.
     private string? LostEnd()
     {
         if (Known is null || firstOfNext is not null || _hasPassedLostEnd) return null;
@@ -88,7 +94,8 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
         return FormattableString.Invariant($"the file is cut, and has {reader.Length} of its {Known.Bytes} bytes");
     }
 
-    // Nobody knows how many records followed. One more than is known keeps the gap visible to later starts, beyond any checkpoint.
+    // The number of lost records is unknown. Skipping one more than is known keeps the gap visible to later startups, beyond any
+    // checkpoint.
     private void PassLostEnd(string what)
     {
         _hasPassedLostEnd = true;
@@ -107,7 +114,8 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
 
     private long Through => Math.Max(through, Known?.Through ?? 0);
 
-    // A head says what was durable when its record was appended. Where the end of the log is lost, no record counts as a torn tail.
+    // Each later header tells what was durable when its record was appended. If the end of the log is lost, no record counts as a torn
+    // tail.
     private long ProvedDurable()
     {
         var isShort = Known is { } known && (known.IsMissingAfter(first) || known.IsCut(first, reader.Length));

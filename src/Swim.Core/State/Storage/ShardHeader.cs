@@ -4,17 +4,18 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// The first 40 bytes of a shard's file, little-endian: magic (8), format version (4), CRC-32C of the rest (4), owner (8), base of its
-/// round (8), shard (4), zero (4). The checksum seeds those of the blocks, so a block is valid only in the file it was written to.
+/// The first 40 bytes of a checkpoint's shard file, which holds up to 64 buckets. Its little-endian fields, with their sizes in bytes, are
+/// the magic (8), the format version (4), the CRC-32C of the rest (4), the owning node (8), the checkpoint's base position (8), the shard
+/// (4), and zero (4). The checksum seeds the checksums of the blocks, so a block is valid only in the file to which it was written.
 /// </summary>
 internal readonly record struct ShardHeader(NodeId Owner, long Position, int Shard)
 {
-    /// <summary>Bytes on disk.</summary>
+    /// <summary>The header's size on disk.</summary>
     public const int Size = 40;
 
     private static ReadOnlySpan<byte> Magic => "SWIMPART"u8;
 
-    /// <summary>Writes the header and gives its checksum.</summary>
+    /// <summary>Writes the header, and returns its checksum.</summary>
     public uint Write(Span<byte> destination)
     {
         Magic.CopyTo(destination);
@@ -28,8 +29,8 @@ internal readonly record struct ShardHeader(NodeId Owner, long Position, int Sha
     }
 
     /// <summary>
-    /// Reads the header and its checksum; null when it is damaged or not that of <paramref name="expected"/>. Throws for another
-    /// format version.
+    /// Verifies a file's header, and returns its checksum. Returns null if the header is damaged or differs from
+    /// <paramref name="expected"/>. Throws for another format version.
     /// </summary>
     public static uint? TryRead(IDiskFile file, ShardHeader expected)
     {

@@ -3,12 +3,12 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Reads one file of a checkpoint. Gives every block that is as it was written, and names the buckets of which it cannot: those whose
-/// block is damaged, and where the file is missing or cannot be followed, all that were not found.
+/// Reads one shard file of a checkpoint, which holds a block for each of up to 64 buckets. It delivers every intact block, and reports the
+/// buckets whose block is damaged. If the file is missing or its structure is damaged, it also reports every bucket that it didn't find.
 /// </summary>
 internal sealed class ShardReader(IDisk disk, NodeId owner, int shard, ShardEntry entry)
 {
-    /// <summary>The file of a shard of which no manifest says how long it is.</summary>
+    /// <summary>Creates a reader for a file that no manifest lists, so that its expected length is unknown.</summary>
     public ShardReader(IDisk disk, NodeId owner, int shard, long position)
         : this(disk, owner, shard, new ShardEntry(position, 0, long.MaxValue))
     {
@@ -18,10 +18,13 @@ internal sealed class ShardReader(IDisk disk, NodeId owner, int shard, ShardEntr
     private readonly SortedSet<int> _damaged = [];
     private int _found;
 
-    /// <summary>Its name.</summary>
+    /// <summary>The file's name.</summary>
     public string Name { get; } = Shards.NameOf(shard, entry.Position);
 
-    /// <summary>Reads all of it; <paramref name="onBlock"/> gets bytes that are valid only during the call. Gives the damaged buckets.</summary>
+    /// <summary>
+    /// Reads the whole file, and returns the damaged buckets. <paramref name="onBlock"/> receives bytes that are valid only during the
+    /// call.
+    /// </summary>
     public SortedSet<int> Read(Action<int, ReadOnlyMemory<byte>> onBlock)
     {
         var isFollowed = disk.List().Contains(Name) && ReadFile(onBlock);
@@ -51,7 +54,7 @@ internal sealed class ShardReader(IDisk disk, NodeId owner, int shard, ShardEntr
     {
         var block = new byte[header.Length];
         var isWhole = file.Read(at, block) == block.Length && Crc32C.Of(block, seed) == header.Checksum;
-        // Where the file breaks off after a long block, more of its bucket may have followed.
+        // A long block may be only a part of its bucket. If the file breaks off after it, the bucket must still count as damaged.
         if (header.Length < CheckpointBlock.PartBytesMin) _missing.Remove(header.Bucket);
         if (isWhole) onBlock(header.Bucket, block);
         else _damaged.Add(header.Bucket);

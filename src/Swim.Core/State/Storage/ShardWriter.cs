@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
 
-/// <summary>Writes one file of a checkpoint under a temporary name. Until <see cref="Complete"/> a crash leaves nothing but that.</summary>
+/// <summary>
+/// Writes one shard file of a checkpoint, which holds up to 64 buckets. The file has a temporary name until <see cref="Complete"/> is
+/// called, so a crash leaves only a temporary file.
+/// </summary>
 internal sealed class ShardWriter : IDisposable
 {
     private readonly IDisk _disk;
@@ -13,7 +16,7 @@ internal sealed class ShardWriter : IDisposable
     private int _blocks;
     private long _end = ShardHeader.Size;
 
-    /// <summary>Begins the file that <paramref name="header"/> names.</summary>
+    /// <summary>Creates the temporary file, and writes <paramref name="header"/>.</summary>
     public ShardWriter(IDisk disk, ShardHeader header)
     {
         (_disk, _header) = (disk, header);
@@ -27,18 +30,20 @@ internal sealed class ShardWriter : IDisposable
         }
         catch
         {
-            // Nobody else has it, and it is about to be deleted.
+            // No caller can close the file if the constructor throws, and it must be closed before it is deleted.
             _file.Dispose();
             throw;
         }
     }
 
-    /// <summary>Which shard it is of.</summary>
+    /// <summary>The shard that the file holds.</summary>
     public int Shard => _header.Shard;
 
-    /// <summary>Appends blocks, small ones with one write; they are durable once the file is complete.</summary>
+    /// <summary>Appends blocks, and combines small ones into one write. They are durable once the file is complete.</summary>
     /// <param name="blocks">The blocks.</param>
-    /// <param name="bytes">A buffer to reuse. A new one for each piece would be a large object, and cause full collections.</param>
+    /// <param name="bytes">
+    /// A buffer to reuse. A new buffer for each piece would be a large object, and would cause full garbage collections.
+    /// </param>
     public void Add(IReadOnlyList<CheckpointBlock> blocks, ArrayBufferWriter<byte> bytes)
     {
         bytes.ResetWrittenCount();
@@ -58,7 +63,7 @@ internal sealed class ShardWriter : IDisposable
         _blocks += blocks.Count;
     }
 
-    /// <summary>Makes the content durable and gives the file its name. The name is durable once the directory is synced.</summary>
+    /// <summary>Makes the content durable, and gives the file its final name. The name is durable once the directory is synced.</summary>
     public ShardEntry Complete()
     {
         _file.SyncData();
@@ -67,10 +72,10 @@ internal sealed class ShardWriter : IDisposable
         return new ShardEntry(_header.Position, _blocks, _end);
     }
 
-    /// <summary>Closes the file, whatever its state.</summary>
+    /// <summary>Closes the file in whatever state it is.</summary>
     public void Dispose() => _file.Dispose();
 
-    /// <summary>Removes what a crash left of a file that was not complete.</summary>
+    /// <summary>Deletes any temporary file that a crash has left.</summary>
     public static void DeleteUnfinished(IDisk disk)
     {
         if (disk.List().Contains(Shards.NextName)) disk.Delete(Shards.NextName);

@@ -12,14 +12,17 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Sealing.Rows;
 
-/// <summary>What searches and deletion need of a sealed workflow or tombstone, so that they read no pack. Times are in ms.</summary>
-/// <param name="Kind">Without meaning for a tombstone.</param>
-/// <param name="Place">A tombstone has its own timestamp here.</param>
-/// <param name="Pack">The ordinal of its pack.</param>
-/// <param name="FinishedMs">When it ended.</param>
-/// <param name="LastWriteMs">The latest timestamp of its cells. For a tombstone, when its grace period begins.</param>
-/// <param name="RetentionMs">Its own retention, or <see cref="NoRetention"/>.</param>
-/// <param name="Details">The bytes of its <see cref="RowDetails"/>; none for a tombstone.</param>
+/// <summary>
+/// A summary of one archived workflow or tombstone. A history file stores a row for each, so that searches and expiry needn't read the
+/// workflow's cells. Times are in milliseconds.
+/// </summary>
+/// <param name="Kind">The namespace, name, state and whether the workflow is a child. It has no meaning for a tombstone.</param>
+/// <param name="Place">The sort position in lists, which is the submission time and the ID. A tombstone uses its own timestamp.</param>
+/// <param name="Pack">The ordinal of the archive entry that holds the cells.</param>
+/// <param name="FinishedMs">When the workflow finished.</param>
+/// <param name="LastWriteMs">The latest timestamp of the workflow's cells. For a tombstone, it is the start of its grace period.</param>
+/// <param name="RetentionMs">The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies.</param>
+/// <param name="Details">The serialized <see cref="RowDetails"/>. The value is empty for a tombstone.</param>
 internal readonly record struct HistoryRow(
     RunKind Kind, ListPlace Place, int Pack, long FinishedMs, long LastWriteMs, long RetentionMs, ReadOnlyMemory<byte> Details)
 {
@@ -31,7 +34,7 @@ internal readonly record struct HistoryRow(
         : Kind.State == WorkflowState.Succeeded ? SectionKind.Succeeded
         : SectionKind.Unsuccessful;
 
-    /// <summary>Of a workflow that has ended.</summary>
+    /// <summary>Creates the row of a finished workflow.</summary>
     public static HistoryRow Of(WorkflowCells cells, int pack, long lastWriteMs)
     {
         var run = DerivedRun.Of(cells);
@@ -63,14 +66,14 @@ internal readonly record struct HistoryRow(
         return RowDetails.Read(ref reader);
     }
 
-    // The record of a key has a creation time in the future.
+    // A job key's record (`KeyRecord`) has a creation time in the future, so that it is kept longer.
     private static HlcTimestamp GraceStartOf(Cell tombstone) =>
         CancelMark.IsIn(tombstone) && CellPayloads.Tombstone(tombstone).Created is var created && created > tombstone.Timestamp
             ? created
             : tombstone.Timestamp;
 }
 
-/// <summary>The part of a row that is read only where the rest fits a search.</summary>
+/// <summary>The part of a history file's row that is decoded only if the rest of the row matches a search.</summary>
 internal sealed record RowDetails(int Tasks, int Ended, int Failed, bool HasUndos, RunFacts? Facts, RunFailure? Failure)
 {
     private static readonly WireForm<RowDetails> Form = new WireForm<RowDetails>(8, WriteFields, ReadFields)
@@ -90,18 +93,18 @@ internal sealed record RowDetails(int Tasks, int Ended, int Failed, bool HasUndo
             static (ref to, row) => to.Write(row.DelayMs),
             static (ref from, row) => row with { DelayMs = from.ReadInt64() });
 
-    /// <summary>Each error of its tasks and of their children once; none where it has succeeded.</summary>
+    /// <summary>The distinct errors of the workflow's tasks and their children. The list is empty if the workflow succeeded.</summary>
     public IReadOnlyList<(string Code, string Message)> Errors { get; init; } = [];
 
     public MergeReport? Merges { get; init; }
 
-    /// <summary>Rows that release 0.4 has written lack this and the next two.</summary>
+    /// <summary>The short description for lists. Rows that release 0.4 wrote don't have this property or the next two.</summary>
     public RunBrief? Brief { get; init; }
 
-    /// <summary>How many of its tasks are <see cref="AddedTasks"/>.</summary>
+    /// <summary>The number of tasks that the client generated (see <see cref="AddedTasks"/>).</summary>
     public int Added { get; init; }
 
-    /// <summary>How long a job was delayed.</summary>
+    /// <summary>How long the job was delayed.</summary>
     public long DelayMs { get; init; }
 
     public static RowDetails Read(ref MessagePackReader reader) => Form.Read(ref reader);

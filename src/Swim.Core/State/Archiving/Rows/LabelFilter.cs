@@ -3,14 +3,15 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Sealing.Rows;
 
 /// <summary>
-/// A Bloom filter of the labels in a section, and of their names. It is wrong for about one label in 400 that is not there.
+/// A Bloom filter of the labels, and of the label names, in one section of a history file. It lets a search by label skip most sections.
+/// About 1 in 400 lookups of an absent label is a false positive.
 /// </summary>
 internal static class LabelFilter
 {
     private const int BytesPerKey = 2;
     private const int Probes = 4;
 
-    /// <summary>Of labels that are <c>name=value</c>.</summary>
+    /// <summary>Builds the filter for labels of the form <c>name=value</c>.</summary>
     public static byte[] Of(IEnumerable<string> labels)
     {
         var keys = new HashSet<ulong>();
@@ -25,7 +26,9 @@ internal static class LabelFilter
         return filter;
     }
 
-    /// <summary>For a label, or for a name with any value.</summary>
+    /// <summary>
+    /// Returns false if the section certainly has no such label. Pass either a whole label, or a name to match any value.
+    /// </summary>
     public static bool MayHave(byte[] filter, string wanted) =>
         BitsOf(StableHash.Of(wanted), filter.Length).All(bit => (filter[bit >> 3] & (1 << (int)(bit & 7))) != 0);
 

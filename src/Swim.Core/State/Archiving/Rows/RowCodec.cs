@@ -6,7 +6,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Sealing.Rows;
 
-/// <summary>The bytes of rows and of their kinds. A row names its kind by number. Format: docs/internals/protocol.md.</summary>
+/// <summary>
+/// Serializes the summary rows of a history file. A row's kind (its namespace, name and state) repeats often, so each section lists its
+/// kinds once and rows refer to them by index. See docs/internals/protocol.md.
+/// </summary>
 internal static class RowCodec
 {
     public static void WriteKind(ref MessagePackWriter writer, RunKind kind)
@@ -24,7 +27,10 @@ internal static class RowCodec
         return new RunKind(reader.ReadText(), reader.ReadText(), (WorkflowState)reader.ReadByte(), reader.ReadBoolean());
     }
 
-    /// <summary>Its end counts from its submission, and its last write from its end: small numbers take few bytes.</summary>
+    /// <summary>
+    /// Writes a row. The finish time is relative to the submission, and the last write is relative to the finish time, because small
+    /// numbers take fewer bytes.
+    /// </summary>
     public static void Write(ref MessagePackWriter writer, in HistoryRow row, int kind)
     {
         writer.Write(kind);

@@ -6,7 +6,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Sealing.Rows;
 
-/// <summary>One section of a history file, within a job. Reading throws <see cref="UnreadableHistoryException"/>.</summary>
+/// <summary>
+/// Reads the summary rows in one section of a history file, on behalf of a background job. Its members throw
+/// <see cref="UnreadableHistoryException"/> if the file is damaged.
+/// </summary>
 internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, SectionKind kind)
 {
     public HistoryFile File => snapshot.File;
@@ -15,13 +18,15 @@ internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, Section
 
     public bool IsEmpty => Section.Newest.Count == 0;
 
-    /// <summary>How many rows were read so far, dead ones too.</summary>
+    /// <summary>The number of rows read so far, including the rows of entries that are no longer live.</summary>
     public int RowsRead { get; private set; }
 
-    /// <summary>Those of its rows, dead ones too.</summary>
+    /// <summary>
+    /// The distinct kinds (namespace, name and state) of the section's rows, including the rows of entries that are no longer live.
+    /// </summary>
     public IReadOnlyList<RunKind> Kinds => field ??= ReadKinds();
 
-    /// <summary>False where no row has all of these.</summary>
+    /// <summary>Returns false if certainly no row has all of these labels.</summary>
     public bool MayHaveLabels(IReadOnlyList<string> labels)
     {
         if (labels.Count == 0) return true;
@@ -29,10 +34,10 @@ internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, Section
         return labels.All(label => LabelFilter.MayHave(filter, label));
     }
 
-    /// <summary>The rows of living packs in some buckets, newest first.</summary>
+    /// <summary>Returns the rows of the live archive entries in the given buckets, newest first.</summary>
     public IEnumerable<HistoryRow> Rows(BucketSet buckets) => Rows(buckets, new HlcTimestamp(ulong.MaxValue));
 
-    /// <summary>The same without the blocks that have only newer ones.</summary>
+    /// <summary>Returns the same rows, but skips the blocks in which every row is newer than <paramref name="newest"/>.</summary>
     public IEnumerable<HistoryRow> Rows(BucketSet buckets, HlcTimestamp newest)
     {
         var (rows, first) = (new List<HistoryRow>(), 0);

@@ -6,7 +6,10 @@ using Swim.Core.Sealing.Rows;
 
 namespace Swim.Core.Sealing.Search;
 
-/// <summary>Adds the sealed workflows of a namespace to an overview. The core leaves the tally alone until the job is done.</summary>
+/// <summary>
+/// A background job that adds a namespace's archived workflows to the dashboard's overview, by reading the summary rows of history files.
+/// The core must not touch the tally until the job has finished.
+/// </summary>
 internal sealed record CountFiles(string Namespace, BucketSet Served, IReadOnlyList<FileSnapshot> Files, OverviewTally Tally)
     : HistoryJob<RowsCounted>
 {
@@ -24,7 +27,7 @@ internal sealed record CountFiles(string Namespace, BucketSet Served, IReadOnlyL
         return new RowsCounted(rows);
     }
 
-    // An overview without one file is of more use than none.
+    // An unreadable file is skipped, because an incomplete overview is more useful than none.
     private int Count(HistoryDisk disk, FileSnapshot file)
     {
         try
@@ -38,7 +41,7 @@ internal sealed record CountFiles(string Namespace, BucketSet Served, IReadOnlyL
         }
     }
 
-    // Failures count as long as they are kept, and successes only while they are recent.
+    // Failures count for as long as they are retained, and successes only while they are recent.
     private int Count(RowReader reader, bool countsOld)
     {
         if (reader.IsEmpty) return 0;
@@ -58,7 +61,7 @@ internal sealed record CountFiles(string Namespace, BucketSet Served, IReadOnlyL
         return reader.RowsRead;
     }
 
-    // Most workflows end within the slot of their submission, and their details need not be read.
+    // Most workflows finish in the same time slot of the overview in which they were submitted, so their details needn't be decoded.
     private long DelayEndOf(in HistoryRow row)
     {
         var createdMs = row.Place.Created.PhysicalMs;
@@ -66,5 +69,5 @@ internal sealed record CountFiles(string Namespace, BucketSet Served, IReadOnlyL
     }
 }
 
-/// <summary>How many rows were read. Null where the job has given up.</summary>
+/// <summary>The number of rows that were read, or null if the job gave up because there were too many.</summary>
 internal sealed record RowsCounted(long? Rows);

@@ -9,20 +9,26 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Sealing.Search;
 
 /// <summary>
-/// Joins what is in memory with what is sealed, for lists and overviews. Both are taken as of one moment. Each method gives the page, or
-/// null and calls <c>later</c>: with the page, or with null where the files could not be searched.
+/// Serves lists and overviews by combining the workflows in memory with those archived in history files. Both are captured at the same
+/// moment, so that no workflow is missed or counted twice.
 /// </summary>
+/// <remarks>
+/// <c>List</c> and <c>Count</c> either return the page at once, or return null and invoke their callback later. The callback receives the
+/// page, or null if the files couldn't be searched. <c>served</c> holds the buckets for which this node answers, and <c>missing</c> holds
+/// those that it reports as unavailable.
+/// </remarks>
 internal sealed class HistoryLister(
     ReplicaCall call, CellStore store, WorkflowLister lister, Overviews overviews, RunScans scans, HistoryJobs jobs, PackLoads loads)
 {
     private const int WaitingMax = 64;
 
-    // For the beginning of an ID that so few packs share, reading them is quicker than a search.
+    // If an ID prefix matches no more than this many archive entries, loading them is faster than a search.
     private const int PacksMax = 16;
 
+    // An overview that was expensive to compute is cached longer.
     private static readonly TimeSpan LifePerRow = TimeSpan.FromMicroseconds(3);
 
-    // One search runs at a time. Each of these is told whether its asker still waits.
+    // Only one search runs at a time. Each queued callback is told whether its caller is still waiting.
     private readonly Queue<(long UntilTicks, Action<bool> Begin)> _waiting = [];
     private bool _isSearching;
 
@@ -66,7 +72,7 @@ internal sealed class HistoryLister(
 
         RunScans.LongScan? BeginLong()
         {
-            // Another page may have asked just before.
+            // Another dashboard may have requested the same overview while this request was queued.
             if (overviews.Find(overview.Namespace, served) is { } made)
             {
                 later(new Overview([made], false, missing));
@@ -106,16 +112,17 @@ internal sealed class HistoryLister(
         return null;
     });
 
-    // A bucket that was handed over during the scan is missing from its result.
+    // A bucket that was handed off during the scan would be missing from the result, so the request fails instead.
     private void Finish(bool isWhole, BucketSet served, Action<PageReply?> later, Func<PageReply?> result)
     {
         if (!isWhole || !served.Members.All(IsServed)) later(null);
         else if (result() is { } page) later(page);
     }
 
+    // Returns an empty page that reports all requested buckets as missing.
     private static PageReply Missing(PageCommand command) => command.PageOf([], false, command.Buckets);
 
-    // What can be read is given all the same, and the buckets of what cannot count as missing.
+    // Merges the two results. Whatever could be read is returned, and the buckets of unreadable files are reported as missing.
     private Listed? Joined(ListCommand list, BucketSet served, Listed held, Searched searched)
     {
         foreach (var file in searched.Damaged) jobs.OnDamaged(file);
@@ -129,7 +136,7 @@ internal sealed class HistoryLister(
 
     private bool IsServed(int bucket) => call.Placement.Acts(bucket) && call.MayTell(bucket);
 
-    // Null where a search is needed.
+    // Returns the archive entries that can match the list's ID prefix, or null if the files must be searched instead.
     private List<PackAddress>? PacksFor(ListCommand list, BucketSet served)
     {
         if (ListFilter.PlacesOf(list.IdPrefix) is not var (first, last)) return null;

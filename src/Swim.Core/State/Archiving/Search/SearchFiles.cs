@@ -8,17 +8,19 @@ using Swim.Core.Sealing.Rows;
 namespace Swim.Core.Sealing.Search;
 
 /// <summary>
-/// Finds the first sealed workflows of a list, and one more. It goes through the sections from the newest on, and passes over those whose
-/// times, buckets, kinds or labels rule them out.
+/// A background job that finds one page of archived workflows for a list, plus one more workflow to show whether further pages exist. It
+/// reads the sections of the history files newest first, and skips those whose times, buckets, kinds or labels rule out a match.
 /// </summary>
 internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnlyList<FileSnapshot> Files) : HistoryJob<Searched>
 {
-    /// <summary>A job gives up after so many rows, which take about as long as a list may.</summary>
+    /// <summary>A job gives up after this many rows, which take about as long to read as a list's timeout.</summary>
     public const int RowsMax = 6_000_000;
 
     public override HistoryLane Lane => HistoryLane.Searches;
 
-    /// <summary>The sections that can have a workflow of the list: none where it asks for open ones.</summary>
+    /// <summary>
+    /// Returns the kinds of sections that can contain a match. There are none if the list asks only for unfinished workflows.
+    /// </summary>
     public static SectionKind[] SectionsFor(ListCommand list)
     {
         var concerns = list.Focus?.Concerns ?? Concerns.None;
@@ -65,6 +67,7 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
         }
     }
 
+    // Returns true if a position is older than the requested time range, or comes after a page that is already full.
     private bool IsBehindPage(ListPlace place, SortedList<ListPlace, WorkflowSummary> found) =>
         place.Created.PhysicalMs < List.Search?.SinceUnixMs || (found.Count > List.Limit && place > found.GetKeyAtIndex(List.Limit));
 
@@ -92,5 +95,5 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
             && (search.Error.Length == 0 || details.Errors.Any(error => search.IsError(error.Code, error.Message)))));
 }
 
-/// <summary>In the order of lists, or null where the search has given up; and the files that it could not read.</summary>
+/// <summary>The matching workflows in list order, or null if the search gave up, and the files that couldn't be read.</summary>
 internal sealed record Searched(IReadOnlyList<WorkflowSummary>? Workflows, IReadOnlyList<HistoryFile> Damaged);

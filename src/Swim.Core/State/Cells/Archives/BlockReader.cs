@@ -6,7 +6,10 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>Reads a pack out of a large block piece by piece, so that only its cells take memory. Check the block's checksum first.</summary>
+/// <summary>
+/// Streams the cells of one archive entry (an archived workflow tree) from a large Brotli-compressed block of a history file. It
+/// decompresses a piece at a time, so the whole block is never in memory. The caller must verify the block's checksum first.
+/// </summary>
 internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisposable
 {
     private const int InputBytes = 16 << 10;
@@ -15,12 +18,18 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
     private readonly byte[] _input = new byte[InputBytes];
     private long _offset = offset + HistoryFormat.BlockHeadBytes;
     private BrotliDecoder _decoder;
+
+    // The part of `_input` that has been read from the file but not yet decompressed.
     private ReadOnlyMemory<byte> _compressed;
     private byte[] _window = new byte[HistoryFormat.PieceBytes];
+
+    // The part of `_window` that has been decompressed but not yet parsed.
     private ReadOnlyMemory<byte> _content;
     private bool _isAtEnd;
 
-    /// <summary>Goes to the cells of the pack that has so many before it. Gives the head of its frame, and its size.</summary>
+    /// <summary>
+    /// Skips the given number of entries, and moves to the cells of the next entry. Returns that entry's frame header and its size.
+    /// </summary>
     public (DeltaFrameCodec.Head Head, int Bytes) Seek(int packsBefore)
     {
         for (; packsBefore > 0; packsBefore--) Skip(ReadLength());
@@ -38,6 +47,7 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
 
     public void Dispose() => _decoder.Dispose();
 
+    // Reads the MessagePack binary header that precedes each entry.
     private int ReadLength()
     {
         var head = Peek(1 + sizeof(int)).Span;
@@ -52,7 +62,8 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
         return length;
     }
 
-    // The head names all workflows of the pack, and does not say how long it is.
+    // A frame header lists all workflows of the entry, and doesn't state its own length. Returns null if the header is longer than the
+    // buffered bytes.
     private DeltaFrameCodec.Head? TryReadHead(int bytes)
     {
         var reader = new MessagePackReader(Peek(bytes));
@@ -87,7 +98,7 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
         }
     }
 
-    // Gives at least so many of the next bytes, unless the block ends before.
+    // Returns at least the given number of unparsed bytes, unless the block ends first.
     private ReadOnlyMemory<byte> Peek(int bytes)
     {
         if (_content.Length >= bytes || _isAtEnd) return _content;

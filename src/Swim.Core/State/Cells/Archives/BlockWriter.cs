@@ -7,7 +7,10 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>Encodes, compresses and writes blocks of packs piece by piece, so that no copy of a block is ever in memory.</summary>
+/// <summary>
+/// Writes the blocks of a history file that hold archive entries (archived workflow trees). It encodes, compresses and writes each block
+/// piece by piece, so a large block is never copied in memory. The file's number seeds the checksums.
+/// </summary>
 internal sealed class BlockWriter(int number)
 {
     private const int OutputBytes = 16 << 10;
@@ -15,7 +18,10 @@ internal sealed class BlockWriter(int number)
     private readonly Pieces _pieces = new();
     private readonly byte[] _output = new byte[OutputBytes];
 
-    /// <summary>Compresses the packs only to learn the size of their block, which the table at the head of the file has to name.</summary>
+    /// <summary>
+    /// Compresses the entries only to measure their block. The file begins with a table that lists all block sizes, so each block is
+    /// compressed twice.
+    /// </summary>
     public PackBlock Measure(IReadOnlyList<CompactCells> packs)
     {
         var block = new PackBlock(packs, [.. packs.Select(LengthOf)], 0);
@@ -24,6 +30,7 @@ internal sealed class BlockWriter(int number)
         return block with { StoredBytes = stored };
     }
 
+    /// <summary>Writes a measured block. The header is written last, because it contains the checksum.</summary>
     public void Write(IDiskFile file, long offset, PackBlock block)
     {
         var head = new byte[HistoryFormat.BlockHeadBytes];
@@ -93,7 +100,8 @@ internal sealed class BlockWriter(int number)
         }
     }
 
-    // Brotli's quick levels compress each piece by itself, so a piece is as long as the window.
+    // A buffer that passes its content to a callback in pieces. Brotli's fast levels compress each piece separately, so a piece is as long
+    // as Brotli's window.
     private sealed class Pieces : IBufferWriter<byte>
     {
         private readonly ArrayBufferWriter<byte> _buffer = new();
@@ -111,7 +119,8 @@ internal sealed class BlockWriter(int number)
 
         public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
-        // The room that it gives depends on nothing but the bytes so far, so that the pieces are the same each time.
+        // The returned size depends only on the bytes written so far. The piece boundaries, and therefore the compressed size, are then the
+        // same in both passes.
         public Memory<byte> GetMemory(int sizeHint = 0)
         {
             const int RoomMin = 1 << 10;
@@ -127,13 +136,19 @@ internal sealed class BlockWriter(int number)
     }
 }
 
-/// <summary>The packs of one block, the length of each one's frame, and the size of the block in its file.</summary>
+/// <summary>
+/// One block of a history file that is about to be written: its archive entries, the encoded length of each entry, and the block's
+/// compressed size.
+/// </summary>
 internal sealed record PackBlock(IReadOnlyList<CompactCells> Packs, int[] Lengths, long StoredBytes)
 {
-    /// <summary>Its size before compression.</summary>
+    /// <summary>The block's size before compression.</summary>
     public int ContentBytes => Lengths.Sum(static length => HeadOf(length).Length + length);
 
-    /// <summary>The header of a MessagePack binary. The library's writer would ask for room for the whole binary.</summary>
+    /// <summary>
+    /// Returns the header of a MessagePack binary value. The library's writer isn't used, because it would request a buffer for the whole
+    /// value.
+    /// </summary>
     public static byte[] HeadOf(int length) => length switch
     {
         <= byte.MaxValue => [MessagePackCode.Bin8, (byte)length],

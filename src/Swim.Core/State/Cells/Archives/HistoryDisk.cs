@@ -4,9 +4,12 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>The history files of a directory, for one thread that carries out <see cref="HistoryJob"/>s.</summary>
-/// <param name="disk">The directory. Other threads may use other files of it meanwhile.</param>
-/// <param name="cacheBytes">How much of the blocks of packs that were read last is kept.</param>
+/// <summary>
+/// Reads the history files (the compressed files of archived workflows) in a data directory, and caches recently read blocks. Each thread
+/// that runs <see cref="HistoryJob"/> instances has its own instance, because the class isn't thread-safe.
+/// </summary>
+/// <param name="disk">The data directory. Other threads can use its other files at the same time.</param>
+/// <param name="cacheBytes">The maximum size of the cache of decompressed blocks.</param>
 public sealed class HistoryDisk(IDisk disk, long cacheBytes)
 {
     private readonly Dictionary<(HistoryFile File, int Index), byte[]> _cache = [];
@@ -15,7 +18,7 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
 
     internal IDisk Disk => disk;
 
-    /// <summary>The files that are there, each with its table.</summary>
+    /// <summary>Returns the history files in the directory, each with its table of contents.</summary>
     internal IEnumerable<HistoryFile> ReadTables()
     {
         foreach (var number in disk.List().Select(HistoryFile.NumberOf).OfType<int>())
@@ -25,15 +28,16 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         }
     }
 
-    /// <exception cref="UnreadableHistoryException">It is damaged.</exception>
+    /// <exception cref="UnreadableHistoryException">The block is damaged.</exception>
     internal byte[] ReadBlock(HistoryFile file, int index) =>
         Read(file, opened => HistoryFormat.Decompress(HistoryFormat.ReadStored(opened, file.Table!, index), file.Number));
 
     /// <summary>
-    /// The file is damaged if it is missing, if reading it fails, or if <paramref name="read"/> gives null. That it cannot be opened says
-    /// nothing about it: the process may be out of file descriptors.
+    /// Opens a file and passes it to <paramref name="read"/>. The file counts as damaged if it is missing, if reading fails, or if the
+    /// callback returns null. An existing file that can't be opened doesn't count as damaged, because the process may be out of file
+    /// descriptors.
     /// </summary>
-    /// <exception cref="UnreadableHistoryException">It is damaged.</exception>
+    /// <exception cref="UnreadableHistoryException">The file is damaged.</exception>
     internal T Read<T>(HistoryFile file, Func<IDiskFile, T?> read)
         where T : class
     {
@@ -54,27 +58,29 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         }
     }
 
-    /// <summary>Null where it cannot be read.</summary>
+    /// <summary>Reads an archive entry (an archived workflow tree). Returns null if the entry can't be read.</summary>
     internal Pack? ReadPack(PackAddress address) => ReadPack(address, null, long.MaxValue)?.Pack;
 
     /// <summary>
-    /// Null where it cannot be read. The pack is kept only if one of its cells is wanted, and if it takes no more memory than
-    /// <paramref name="roomBytes"/>.
+    /// Reads an archive entry, but keeps its cells only if one of them is wanted and they fit in <paramref name="roomBytes"/>. Returns null
+    /// if the entry can't be read.
     /// </summary>
     internal PackFound? ReadPack(PackAddress address, Func<Cell, bool>? isWanted, long roomBytes) =>
         Scan(address, (cells, bytes) => PackFound.Of(address, cells, bytes, isWanted, roomBytes));
 
-    /// <summary>Null where the pack cannot be read. It is never in memory as a whole.</summary>
+    /// <summary>Computes an entry's outline without holding all of its cells in memory. Returns null if the entry can't be read.</summary>
     internal PackOutline? ReadOutline(PackAddress address) => Scan(address, static (cells, _) => PackOutline.Of(cells));
 
     /// <summary>
-    /// Null where the pack cannot be read. <paramref name="take"/> gets its size, and its cells as they come from the disk. It may go
-    /// through them once.
+    /// Streams an entry's cells to <paramref name="take"/>, together with the entry's uncompressed size. The callback can enumerate the
+    /// cells only once. Returns the callback's result, or null if the entry can't be read.
     /// </summary>
     internal T? Scan<T>(PackAddress address, Func<IEnumerable<Cell>, int, T> take)
         where T : class
     {
         if (address.File.Table is not { } table || address.Ordinal >= table.Packs) return null;
+
+        // Find the block that contains the entry, and the number of entries that precede it in that block.
         var found = Array.BinarySearch(table.FirstPacks, address.Ordinal);
         var index = found >= 0 ? found : ~found - 1;
         var before = address.Ordinal - table.FirstPacks[index];
@@ -118,7 +124,7 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
     }
 }
 
-/// <summary>A part of a history file is damaged, or the medium does not give it.</summary>
+/// <summary>Thrown when a part of a history file is damaged or the disk can't read it.</summary>
 [SuppressMessage("Design", "CA1064", Justification = "It ends in HistoryJob.Run.")]
 internal sealed class UnreadableHistoryException(HistoryFile file, DiskException cause) : DiskException(cause.Message, cause)
 {

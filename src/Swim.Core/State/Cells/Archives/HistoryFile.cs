@@ -4,15 +4,18 @@ using System.Globalization;
 namespace Swim.Core.Cells.Packs;
 
 /// <summary>
-/// One history file, and which of its packs are alive. The file never changes. Other threads may use its number, name and table.
+/// The in-memory state of one history file, which is an immutable file of archive entries (archived workflow trees). It tracks which
+/// entries are live, meaning that a bucket's index still refers to them. Other threads can safely use the file's number, name and table.
 /// </summary>
-/// <param name="number">Below <see cref="IndexEntry.NumbersMax"/>.</param>
-/// <param name="table">Null where the file is missing, or its table cannot be read.</param>
+/// <param name="number">The number in the file's name. It is less than <see cref="IndexEntry.NumbersMax"/>.</param>
+/// <param name="table">The table of contents, or null if the file is missing or its table can't be read.</param>
 internal sealed class HistoryFile(int number, HistoryTable? table)
 {
     private const string Prefix = "history-";
 
     private BitArray _alive = new(table?.Packs ?? 0);
+
+    // True while a snapshot refers to `_liveEntries`, which must then be copied before the next change.
     private bool _isShared;
 
     public int Number => number;
@@ -21,19 +24,21 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
 
     public HistoryTable? Table => table;
 
+    /// <summary>The number of live entries.</summary>
     public int AliveCount { get; private set; }
 
-    /// <summary>True until all its packs were offered to the index.</summary>
+    /// <summary>True while the entries of a new file are still being added to the indexes.</summary>
     public bool IsFilling { get; set; }
 
-    /// <summary>True once a part of it could not be read.</summary>
+    /// <summary>True once any part of the file couldn't be read.</summary>
     public bool IsDamaged { get; set; }
 
+    /// <summary>True if the file has no live entries, so it can be deleted after the next checkpoint.</summary>
     public bool IsDead => AliveCount == 0 && !IsFilling;
 
     public static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number:x5}");
 
-    /// <summary>Null for the name of any other file.</summary>
+    /// <summary>Parses the name of a history file. Returns null for the name of any other file.</summary>
     public static int? NumberOf(string name) =>
         name.StartsWith(Prefix, StringComparison.Ordinal)
         && int.TryParse(name.AsSpan(Prefix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number)
@@ -53,7 +58,7 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
         AliveCount += isAlive ? 1 : -1;
     }
 
-    /// <summary>The file as it is now, for another thread.</summary>
+    /// <summary>Returns a snapshot of the live entries that another thread can read.</summary>
     public FileSnapshot Snapshot()
     {
         _isShared = true;
@@ -61,5 +66,5 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
     }
 }
 
-/// <summary>A file, and which of its packs were alive at one moment, by ordinal.</summary>
+/// <summary>A history file, with a bit for each of its entries that tells whether the entry was live when the snapshot was taken.</summary>
 internal readonly record struct FileSnapshot(HistoryFile File, BitArray Alive);

@@ -1,60 +1,80 @@
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>The history files of a node, and what all buckets have to tell about them.</summary>
+/// <summary>
+/// The catalog of a node's history files, which hold finished workflows that have been archived to disk. It also holds the status flags and
+/// counters through which archiving, checkpoints, repair and searches coordinate.
+/// </summary>
 internal sealed class HistoryFiles(HeldMemory memory)
 {
     private readonly SortedDictionary<int, HistoryFile> _files = [];
     private int _lastNumber;
 
-    /// <summary>Ascending by number; also those that are dead and wait for a checkpoint.</summary>
+    /// <summary>
+    /// All files, sorted by number. This includes files without live entries, which can be deleted only after a checkpoint.
+    /// </summary>
     public IReadOnlyCollection<HistoryFile> All => _files.Values;
 
-    /// <summary>The packs that are loaded, oldest first. Some of them may have thawed or left since.</summary>
+    /// <summary>
+    /// The archive entries that have been loaded into memory, oldest first. Some may have been unarchived or unloaded since.
+    /// </summary>
     public Queue<LoadedPack> Loaded { get; } = [];
 
-    /// <summary>The buckets whose index is not in the newest checkpoint.</summary>
+    /// <summary>The buckets whose archive index has changed since the last checkpoint began.</summary>
     public HashSet<int> ChangedBuckets { get; } = [];
 
-    /// <summary>The buckets of which a pack could not be read.</summary>
+    /// <summary>The buckets that have an archive entry that couldn't be read.</summary>
     public SortedSet<int> SuspectedBuckets { get; } = [];
 
-    /// <summary>True while more ended workflows wait to be sealed than memory should hold: repair then begins no further bucket.</summary>
+    /// <summary>True while so many finished workflows wait to be archived that repair shouldn't start copying another bucket.</summary>
     public bool IsBehind { get; set; }
 
-    /// <summary>True while sealing is not due, or its last try found too little or could not write. False until it has looked.</summary>
+    /// <summary>
+    /// True while archiving isn't due, or its last attempt found too little or couldn't write. It is false until the archiver first runs.
+    /// </summary>
     public bool IsSealingIdle { get; set; }
 
-    /// <summary>True where what ends will leave the memory: the node writes history files, and the last one did not fail.</summary>
+    /// <summary>
+    /// True if finished workflows will leave memory, which means that the node writes history files and the last write didn't fail.
+    /// </summary>
     public bool CanSeal { get; set; }
 
-    /// <summary>The memory that sealing has freed since the last checkpoint began. A start would need it again for the replay.</summary>
+    /// <summary>
+    /// The memory that archiving has freed since the last checkpoint began. Archiving isn't logged, so a restart would need that memory
+    /// again.
+    /// </summary>
     public long FreedBytes { get; set; }
 
-    /// <summary>The part of the held memory that packs take for a moment: large ones that are loaded, and those on their way.</summary>
+    /// <summary>
+    /// The part of the accounted memory that is used only briefly, such as by large entries that are loaded or being read.
+    /// </summary>
     public long ReadBytes { get; set; }
 
-    /// <summary>True while the disk has only the room that deleting needs.</summary>
+    /// <summary>True while the disk has only the free space that deleting workflows needs.</summary>
     public bool IsDiskShort { get; set; }
 
-    /// <summary>True while a list or count goes through the memory in steps. No new file is indexed meanwhile.</summary>
+    /// <summary>
+    /// True while a list or count scans the in-memory workflows over several turns. No new file is indexed in the meantime.
+    /// </summary>
     public bool IsMemoryScanned { get; set; }
 
-    /// <summary>True from when a new file is written until its workflows have left the memory. No such scan begins meanwhile.</summary>
+    /// <summary>True from when a new file has been written until its workflows have left memory. No scan starts in the meantime.</summary>
     public bool IsIndexing { get; set; }
 
     public bool IsCheckpointUnderWay { get; set; }
 
-    /// <summary>The files that no checkpoint names any more.</summary>
+    /// <summary>The files that no checkpoint refers to any more, and that can therefore be deleted.</summary>
     public List<HistoryFile> Unnamed { get; } = [];
 
     public bool HasAlive => _files.Values.Any(static file => file.AliveCount > 0);
 
-    /// <summary>True while an index names a file that is missing, or whose table cannot be read.</summary>
+    /// <summary>True while an index refers to a file that is missing or whose table can't be read.</summary>
     public bool LacksFile => _files.Values.Any(static file => file is { AliveCount: > 0, Table: null });
 
     public long Bytes => _files.Values.Sum(static file => file.Table?.FileBytes ?? 0);
 
-    /// <summary>The file of that number. One that an index names and the disk lacks is there without a table.</summary>
+    /// <summary>
+    /// Returns the file with that number. If an index refers to a file that isn't on disk, adds a placeholder without a table.
+    /// </summary>
     public HistoryFile Named(int number) => _files.TryGetValue(number, out var file) ? file : Add(new HistoryFile(number, null));
 
     public HistoryFile Add(HistoryFile file)
@@ -70,7 +90,7 @@ internal sealed class HistoryFiles(HeldMemory memory)
         if (_files.Remove(file.Number)) memory.Add(-HeldMemory.Of(file.Table));
     }
 
-    /// <summary>Numbers go round, so that none is used again soon.</summary>
+    /// <summary>Returns an unused file number. Numbers increase and wrap around, so none is reused soon.</summary>
     public int TakeNumber()
     {
         do _lastNumber = (_lastNumber + 1) % IndexEntry.NumbersMax;
@@ -78,7 +98,7 @@ internal sealed class HistoryFiles(HeldMemory memory)
         return _lastNumber;
     }
 
-    /// <summary>The files that can be searched, as they are now.</summary>
+    /// <summary>Returns snapshots of the files that can be searched.</summary>
     public List<FileSnapshot> Snapshot() =>
         [.. _files.Values.Where(static file => file is { AliveCount: > 0, Table: not null }).Select(static file => file.Snapshot())];
 }

@@ -7,18 +7,22 @@ using Swim.Core.Storage;
 namespace Swim.Core.Cells.Packs;
 
 /// <summary>
-/// The frame of a history file: <c>magic, length, table, blocks, table, length</c>. The table is there twice, since without it every pack
-/// would be lost. Format: docs/internals/protocol.md.
+/// Reads and writes the container format of a history file, which holds archived workflows: <c>magic, table length, table, blocks, table,
+/// table length</c>. The table of contents is stored twice, because no block can be found without it. Each block is compressed and has its
+/// own checksum. See docs/internals/protocol.md.
 /// </summary>
 internal static class HistoryFormat
 {
-    /// <summary>A block is closed once it has so many bytes before compression.</summary>
+    /// <summary>A block is closed once it reaches this size before compression.</summary>
     public const int BlockBytes = 16 << 10;
 
-    /// <summary>A block that has more before compression is written and read in pieces of about this size.</summary>
+    /// <summary>A block that exceeds this size before compression is written and read in pieces of about this size.</summary>
     public const int PieceBytes = 1 << Window;
 
-    /// <summary>A block says its length in 31 bits, and a pack is never longer than the memory that its cells take.</summary>
+    /// <summary>
+    /// The most memory that the cells of one archive entry can use. A block's length has 31 bits, and an encoded entry is never larger than
+    /// its cells in memory.
+    /// </summary>
     public const long PackBytesMax = 2_000_000_000;
 
     public const int BlockHeadBytes = 2 * NumberBytes;
@@ -30,7 +34,10 @@ internal static class HistoryFormat
 
     private static ReadOnlySpan<byte> Magic => "SWIMHIST"u8;
 
-    /// <summary>A block as it is stored: CRC-32C of the rest, length before compression, Brotli. The file's number seeds the CRC.</summary>
+    /// <summary>
+    /// Encodes a block as it is stored: the CRC-32C of the rest, the uncompressed length, and the Brotli data. <paramref name="number"/>
+    /// seeds the checksum, so that a block is valid only in its own file.
+    /// </summary>
     public static byte[] Compress(ReadOnlySpan<byte> content, int number)
     {
         var buffer = new byte[BlockHeadBytes + BrotliEncoder.GetMaxCompressedLength(content.Length)];
@@ -42,7 +49,9 @@ internal static class HistoryFormat
         return block;
     }
 
-    /// <summary>Null where the block is damaged, or says that it has more than <paramref name="bytesMax"/>.</summary>
+    /// <summary>
+    /// Returns a block's content, or null if the block is damaged or claims to be longer than <paramref name="bytesMax"/>.
+    /// </summary>
     public static byte[]? Decompress(ReadOnlySpan<byte> block, int number, int bytesMax = int.MaxValue)
     {
         if (!IsWhole(block, number) || BinaryPrimitives.ReadUInt32LittleEndian(block[NumberBytes..]) > bytesMax) return null;
@@ -51,8 +60,8 @@ internal static class HistoryFormat
     }
 
     /// <summary>
-    /// Writes a file with the blocks of <paramref name="packs"/> and then those of <paramref name="rows"/>, and makes it durable. Gives its
-    /// table as a start would read it.
+    /// Writes a file with the blocks of <paramref name="packs"/> followed by the blocks of <paramref name="rows"/>, and makes it durable.
+    /// Returns the table as it would be read from the file.
     /// </summary>
     public static HistoryTable Write(IDisk disk, int number, HistoryTable table, IReadOnlyList<PackBlock> packs, IReadOnlyList<byte[]> rows)
     {
@@ -87,18 +96,21 @@ internal static class HistoryFormat
         }
     }
 
-    /// <summary>Null where both copies are damaged.</summary>
+    /// <summary>Reads a file's table of contents. Returns null if both copies are damaged.</summary>
     public static HistoryTable? ReadTable(IDiskFile file, int number) =>
         TryReadTable(file, number, isAtEnd: false) ?? TryReadTable(file, number, isAtEnd: true);
 
-    /// <summary>A block as it is stored. It is cut short where the file is.</summary>
+    /// <summary>Reads a block without decompressing it. The result is shorter if the file is truncated.</summary>
     public static byte[] ReadStored(IDiskFile file, HistoryTable table, int index)
     {
         var (begin, end) = RangeOf(table, index);
         return Read(file, begin, (int)(end - begin));
     }
 
-    /// <summary>True where a block is to be read by <see cref="OpenLarge"/>. A damaged length is found out either way.</summary>
+    /// <summary>
+    /// Returns true if a block should be read with <see cref="OpenLarge"/>. If the stored length is damaged, either way of reading detects
+    /// that.
+    /// </summary>
     public static bool IsLarge(IDiskFile file, HistoryTable table, int index)
     {
         var (begin, end) = RangeOf(table, index);
@@ -106,14 +118,14 @@ internal static class HistoryFormat
             && BinaryPrimitives.ReadUInt32LittleEndian(head.AsSpan(NumberBytes)) > PieceBytes);
     }
 
-    /// <summary>Null where the block is damaged.</summary>
+    /// <summary>Verifies a large block's checksum and opens it for streaming. Returns null if the block is damaged.</summary>
     public static BlockReader? OpenLarge(IDiskFile file, HistoryTable table, int index, int number)
     {
         var (begin, end) = RangeOf(table, index);
         return IsWhole(file, table, index, number) ? new BlockReader(file, begin, end) : null;
     }
 
-    /// <summary>Reads all of a file, and checks every checksum.</summary>
+    /// <summary>Reads a whole file. Returns true if every checksum is correct.</summary>
     public static bool IsWhole(IDiskFile file, int number)
     {
         if (ReadTable(file, number, isAtEnd: false) is not { } table || ReadTable(file, number, isAtEnd: true) is null) return false;

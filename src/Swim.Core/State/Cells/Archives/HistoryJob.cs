@@ -3,31 +3,37 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>Jobs of one lane are carried out in order. Lanes do not wait for each other.</summary>
+/// <summary>
+/// Identifies a queue of <see cref="HistoryJob"/> instances. The jobs in one lane run in order, and lanes don't wait for each other.
+/// </summary>
 public enum HistoryLane
 {
-    /// <summary>Reading packs: somebody waits for each.</summary>
+    /// <summary>Reads of archived workflows, for which a command or message is waiting.</summary>
     Reads,
 
-    /// <summary>Going through the rows of many files.</summary>
+    /// <summary>Searches through the rows of many files.</summary>
     Searches,
 
-    /// <summary>Writing, checking and deleting files.</summary>
+    /// <summary>Maintenance, which writes, checks and deletes files.</summary>
     Upkeep,
 }
 
 /// <summary>
-/// Work on history files that must not hold up the state loop. The host runs it on another thread, at any later time, and gives what comes
-/// of it to the kernel. A job uses nothing that the core changes.
+/// An I/O operation on history files (the files of archived workflows), which must not block the state loop. The core emits the job, and
+/// the host runs it later on another thread and passes the result back as an input. A job must not use any state that the core changes.
 /// </summary>
 public abstract record HistoryJob : Output
 {
-    /// <summary>Who carries it out.</summary>
+    /// <summary>The queue in which the job runs.</summary>
     public abstract HistoryLane Lane { get; }
 
+    /// <summary>The ID by which the core matches a result to its job.</summary>
     internal long Number { get; init; }
 
-    /// <summary>Carries it out. Throws <see cref="DiskSyncException"/>, after which the process must stop.</summary>
+    /// <summary>
+    /// Runs the job. Disk errors are returned as a failed result, except for <see cref="DiskSyncException"/>, after which the process must
+    /// stop.
+    /// </summary>
     public HistoryDone Run(HistoryDisk disk)
     {
         try
@@ -40,13 +46,13 @@ public abstract record HistoryJob : Output
         }
     }
 
-    /// <summary>What comes of it where the medium has failed.</summary>
+    /// <summary>Creates the result that reports a disk failure for this job.</summary>
     public HistoryDone Fail(string reason) => new() { Number = Number, Failure = reason };
 
     private protected abstract object ResultOf(HistoryDisk disk);
 }
 
-/// <summary>A job that gives a <typeparamref name="T"/>.</summary>
+/// <summary>A job that produces a <typeparamref name="T"/>.</summary>
 internal abstract record HistoryJob<T> : HistoryJob
     where T : class
 {
@@ -55,34 +61,41 @@ internal abstract record HistoryJob<T> : HistoryJob
     private protected sealed override object ResultOf(HistoryDisk disk) => Work(disk);
 }
 
-/// <summary>What came of a <see cref="HistoryJob"/>. Only the core looks into it.</summary>
+/// <summary>The result of a <see cref="HistoryJob"/>. The host passes it to the core without inspecting it.</summary>
 public sealed record HistoryDone
 {
     internal long Number { get; init; }
 
-    /// <summary>Null after a failure.</summary>
+    /// <summary>The job's result, or null if the job failed.</summary>
     internal object? Result { get; init; }
 
     internal string? Failure { get; init; }
 
+    /// <summary>The damaged file that made the job fail, if any.</summary>
     internal HistoryFile? Unreadable { get; init; }
 }
 
-/// <summary>A history file could not be written, read or deleted. Told once a minute at most.</summary>
+/// <summary>Reports that a history file couldn't be written, read or deleted. It is raised at most once per minute.</summary>
 public sealed record HistoryFailed(string Reason) : Notice;
 
-/// <summary>A history file is damaged. What can be read of it moves to another one.</summary>
+/// <summary>Reports that a history file is damaged. Its readable content moves to another file.</summary>
 public sealed record HistoryFileDamaged(string File) : Notice;
 
-/// <summary>So many packs of a bucket cannot be read. This node has given them up, and copies them from the other owners.</summary>
+/// <summary>
+/// Reports that some archive entries (<paramref name="Packs"/>) of a bucket can't be read. This node has dropped them, and copies them from
+/// the other owners.
+/// </summary>
 public sealed record HistoryLost(int Bucket, int Packs) : Notice
 {
-    /// <summary>True where no other owner is known to have them.</summary>
+    /// <summary>True if no other owner is known to have the entries.</summary>
     internal bool MayBeOnlyCopy { get; init; }
 }
 
-/// <summary>Some workflows of this history file cannot be read, and this node is their only owner. Told once after each start.</summary>
+/// <summary>
+/// Reports that some workflows in a history file can't be read, and that this node is their only owner. It is raised once after each
+/// startup.
+/// </summary>
 internal sealed record HistoryUnreadable(string File) : Notice;
 
-/// <summary>So many unreadable workflows of a bucket were dropped, since their retention is over.</summary>
+/// <summary>Reports that unreadable workflows of a bucket were dropped because their retention period has expired.</summary>
 internal sealed record UnreadableExpired(int Bucket, int Workflows) : Notice;

@@ -4,22 +4,25 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>The table of contents of a history file. It stays in memory, and never changes. Format: docs/internals/protocol.md.</summary>
-/// <param name="Packs">How many packs the file has.</param>
-/// <param name="BlockEnds">Where each block ends, counted from the beginning of the first.</param>
-/// <param name="FirstPacks">The ordinal of the first pack in each block of packs. These blocks come first.</param>
-/// <param name="Buckets">The buckets that have packs in it.</param>
-/// <param name="Sections">One for each <see cref="SectionKind"/>, in that order.</param>
+/// <summary>
+/// The immutable table of contents of a history file, which stays in memory. A history file holds archive entries (archived workflow
+/// trees), followed by summary rows that searches read instead of the entries. See docs/internals/protocol.md.
+/// </summary>
+/// <param name="Packs">The number of archive entries in the file.</param>
+/// <param name="BlockEnds">The end offset of each block, relative to the start of the first block.</param>
+/// <param name="FirstPacks">The ordinal of the first entry in each block of entries. Those blocks come first in the file.</param>
+/// <param name="Buckets">The buckets that have entries in the file.</param>
+/// <param name="Sections">The sections of rows, one for each <see cref="SectionKind"/> and in that order.</param>
 internal sealed record HistoryTable(
     int Packs, IReadOnlyList<long> BlockEnds, int[] FirstPacks, BucketSet Buckets, IReadOnlyList<RowSection> Sections)
 {
     private const int Version = 1;
     private const int Fields = 6;
 
-    /// <summary>Where the first block begins in the file. Not stored.</summary>
+    /// <summary>The file offset of the first block. The value isn't serialized.</summary>
     public long BlocksOffset { get; init; }
 
-    /// <summary>Not stored.</summary>
+    /// <summary>The size of the file. The value isn't serialized.</summary>
     public long FileBytes { get; init; }
 
     public static HistoryTable Read(ref MessagePackReader reader)
@@ -42,7 +45,9 @@ internal sealed record HistoryTable(
     }
 }
 
-/// <summary>Rows are kept apart by these, so that a search for failures does not go through all that has succeeded.</summary>
+/// <summary>
+/// Groups the rows of a history file by outcome, so that a search for failures doesn't read the rows of successful workflows.
+/// </summary>
 internal enum SectionKind
 {
     Succeeded,
@@ -50,13 +55,20 @@ internal enum SectionKind
     Tombstones,
 }
 
-/// <summary>The rows of one <see cref="SectionKind"/> in a file, newest first. Times are wall times in ms.</summary>
-/// <param name="FirstBlock">The block with the kinds of its rows. The filter of their labels follows, and then the rows.</param>
-/// <param name="Newest">When the first workflow in each block of rows was submitted. Empty where there are no rows.</param>
-/// <param name="Oldest">The same for the last row.</param>
-/// <param name="LastEndMs">When the last of them ended.</param>
-/// <param name="FirstWriteMs">The earliest last write of those that have the node's retention.</param>
-/// <param name="FirstExpiryMs">When the first retention ends of those that have their own.</param>
+/// <summary>
+/// Describes the rows of one <see cref="SectionKind"/> in a history file, which are sorted newest first. Searches and expiry use its time
+/// ranges to skip a section without reading it. Times are Unix times in milliseconds.
+/// </summary>
+/// <param name="FirstBlock">
+/// The index of the block that lists the rows' kinds. The label filter is in the next block, and the rows follow it.
+/// </param>
+/// <param name="Newest">
+/// The submission time of the first workflow in each block of rows. The list is empty if the section has no rows.
+/// </param>
+/// <param name="Oldest">The submission time of the last row's workflow.</param>
+/// <param name="LastEndMs">The latest finish time of any row.</param>
+/// <param name="FirstWriteMs">The earliest last-write time among the workflows that use the node's retention period.</param>
+/// <param name="FirstExpiryMs">The earliest expiry time among the workflows that have their own retention period.</param>
 internal sealed record RowSection(
     int FirstBlock, IReadOnlyList<HlcTimestamp> Newest, HlcTimestamp Oldest, long LastEndMs, long FirstWriteMs, long FirstExpiryMs)
 {

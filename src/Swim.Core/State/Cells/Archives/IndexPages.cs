@@ -2,15 +2,18 @@ using System.Runtime.InteropServices;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>Keeps the pages of all buckets' indexes: in memory up to a limit, and the others in a swap file.</summary>
+/// <summary>
+/// Stores the pages of all buckets' archive indexes, which map workflow IDs to history files. Pages stay in memory up to a limit, and
+/// further pages go to a swap file, so that a long history doesn't fill the memory.
+/// </summary>
 internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
 {
-    // The swapped page that was read last: one input mostly asks for the same several times.
+    // Caches the swapped page that was read last, because one input usually needs the same page several times.
     private readonly List<IndexEntry> _buffer = [];
     private IndexPage? _buffered;
     private long _bytes;
 
-    /// <summary>Without one, all pages are in memory.</summary>
+    /// <summary>The swap file. If it is null, all pages stay in memory.</summary>
     public IndexSwap? Swap { get; set; }
 
     public int EntriesMax => limits.PageEntries;
@@ -23,7 +26,10 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
         return page;
     }
 
-    /// <summary>The list is good until another page is read. Whoever changes it must <see cref="Write"/> it, or free the page.</summary>
+    /// <summary>
+    /// Returns a page's entries. The list is valid only until another page is read. A caller that changes the list must then call
+    /// <see cref="Write"/> or free the page.
+    /// </summary>
     public List<IndexEntry> Read(IndexPage page)
     {
         if (page.Swapped is not { } swapped) return page.Entries!;
@@ -35,7 +41,10 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
         return _buffer;
     }
 
-    /// <summary>The page has these entries now, at least one. If it cannot be swapped out, it stays in memory beyond the limit.</summary>
+    /// <summary>
+    /// Replaces a page's entries, of which there must be at least one. If the page can't be swapped out, it stays in memory despite the
+    /// limit.
+    /// </summary>
     public void Write(IndexPage page, List<IndexEntry> entries)
     {
         page.Last = entries[^1];
@@ -56,7 +65,7 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
 
     private static Span<byte> BytesOf(List<IndexEntry> entries) => MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(entries));
 
-    // A list doubles by itself.
+    // Limits the spare capacity, because a list doubles its capacity when it grows.
     private static List<IndexEntry> Trimmed(List<IndexEntry> entries)
     {
         var room = (entries.Count / 8) + 4;
@@ -64,6 +73,7 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
         return entries;
     }
 
+    // Sets or clears a page's in-memory entries, and accounts for their memory.
     private void Hold(IndexPage page, List<IndexEntry>? entries)
     {
         var bytes = (entries?.Capacity ?? 0) * IndexEntry.Bytes;
@@ -73,9 +83,10 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
     }
 }
 
-/// <summary>Some entries of a <see cref="PackIndex"/> that follow each other. They are in memory, or swapped out.</summary>
+/// <summary>A range of consecutive entries of a <see cref="PackIndex"/>. The entries are either in memory or in the swap file.</summary>
 internal sealed class IndexPage
 {
+    /// <summary>The page's greatest entry, which stays in memory so that a search can choose the page without reading it.</summary>
     public IndexEntry Last { get; set; }
 
     public List<IndexEntry>? Entries { get; set; }
@@ -85,5 +96,5 @@ internal sealed class IndexPage
     public SwappedPage? Swapped { get; set; }
 }
 
-/// <summary>How many <paramref name="Bytes"/> of the index stay in memory, and how many entries a page has at most.</summary>
+/// <summary>Limits the archive index: how many <paramref name="Bytes"/> stay in memory, and how many entries a page can have.</summary>
 internal readonly record struct IndexLimits(long Bytes, int PageEntries = 512);

@@ -3,8 +3,8 @@ using Swim.Core.Storage;
 namespace Swim.Core.Cells.Packs;
 
 /// <summary>
-/// A swap file for the pages of the index that have no room in memory. It is never synced, and means nothing after its process has ended.
-/// Design: docs/internals/history.md.
+/// A swap file for the pages of the archive index (which maps workflow IDs to history files) that don't fit in memory. The file is never
+/// synced, and its content is meaningless once the process has exited. See docs/internals/history.md.
 /// </summary>
 public sealed class IndexSwap : IDisposable
 {
@@ -16,14 +16,14 @@ public sealed class IndexSwap : IDisposable
     private long _length;
     private bool _isClosed;
 
-    /// <summary>Deletes what an earlier process has left. The file is made when the first page needs it.</summary>
+    /// <summary>Deletes any swap file that an earlier process has left. The new file is created when the first page is written.</summary>
     public IndexSwap(IDisk disk)
     {
         _disk = disk;
         DeleteFrom(disk);
     }
 
-    /// <summary>Closes the file, and deletes it if the medium lets it.</summary>
+    /// <summary>Closes the file, and tries to delete it.</summary>
     public void Dispose()
     {
         if (_isClosed) return;
@@ -36,7 +36,7 @@ public sealed class IndexSwap : IDisposable
         }
         catch (DiskException)
         {
-            // The next start deletes it.
+            // The next startup deletes the file.
         }
     }
 
@@ -46,12 +46,12 @@ public sealed class IndexSwap : IDisposable
     }
 
     /// <summary>
-    /// Writes a page over its <paramref name="former"/> copy, or into a free slot. All slots have the same size. Null where the medium is
-    /// full or has failed: the former copy is gone then.
+    /// Writes a page over its <paramref name="former"/> copy, or into a free slot. All slots have the same size. Returns null if the disk
+    /// is full or has failed, and the previous copy is then no longer valid.
     /// </summary>
     internal SwappedPage? TryWrite(ReadOnlySpan<byte> page, SwappedPage? former, int slotBytes)
     {
-        // The directory may be another node's by now.
+        // After disposal, another node may be using the directory.
         ObjectDisposedException.ThrowIf(_isClosed, this);
         var offset = former?.Offset ?? TakeSlot(slotBytes);
         try
@@ -66,7 +66,9 @@ public sealed class IndexSwap : IDisposable
         }
     }
 
-    /// <exception cref="DiskException">It is not as it was written. The process must end, and a start makes the file anew.</exception>
+    /// <exception cref="DiskException">
+    /// The page differs from what was written. The process must exit, and the next startup rebuilds the file.
+    /// </exception>
     internal void Read(SwappedPage page, Span<byte> bytes)
     {
         if (_file!.Read(page.Offset, bytes) != page.Bytes || Crc32C.Of(bytes) != page.Checksum)
@@ -83,5 +85,7 @@ public sealed class IndexSwap : IDisposable
     }
 }
 
-/// <summary>Where a page is in the swap file. Its checksum stays in memory, so that a lost write is noticed too.</summary>
+/// <summary>
+/// The location of a page in the swap file. The checksum stays in memory, so that a write that never reached the disk is detected too.
+/// </summary>
 internal readonly record struct SwappedPage(long Offset, int Bytes, uint Checksum);

@@ -2,17 +2,20 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>Where a pack lies: in which file, and as which of its packs, counted from 0.</summary>
+/// <summary>The location of an archive entry: its bucket, its history file, and its zero-based ordinal in that file.</summary>
 internal readonly record struct PackAddress(int Bucket, HistoryFile File, int Ordinal)
 {
-    /// <summary>True while the bucket's index names it. A pack that has died never lives again.</summary>
+    /// <summary>True while the bucket's index refers to the entry. An entry that has left the index never returns to it.</summary>
     public bool IsAlive => File.IsAlive(Ordinal);
 }
 
-/// <summary>What the index needs of a pack: the places of its workflows and tombstones, ascending, and its sums.</summary>
+/// <summary>
+/// Summarizes an archive entry for the index: the placement hashes (first halves of the IDs) of its workflows and tombstones in ascending
+/// order, and the totals of its cells.
+/// </summary>
 internal sealed record PackOutline(IReadOnlyList<ulong> Places, PackSums Sums)
 {
-    /// <summary>Of cells that ascend by key. It goes through them once.</summary>
+    /// <summary>Computes the outline in one pass. The cells must be sorted by key.</summary>
     public static PackOutline Of(IEnumerable<Cell> cells)
     {
         var (places, sums) = (new List<ulong>(1), new PackSums.Builder());
@@ -27,21 +30,24 @@ internal sealed record PackOutline(IReadOnlyList<ulong> Places, PackSums Sums)
 }
 
 /// <summary>
-/// The cells of an ended workflow with its children and with the rivals for its key, or a tombstone, as they were read from a history
-/// file. <paramref name="Bytes"/> is their size without compression. Design: docs/internals/history.md.
+/// The unit in which finished workflows are archived to a history file. An entry holds the cells of a workflow, its descendants and any
+/// conflicting workflows with the same key, or it holds a tombstone. <paramref name="Bytes"/> is the uncompressed size of the cells. See
+/// docs/internals/history.md.
 /// </summary>
 internal sealed record Pack(PackAddress Address, IReadOnlyList<Cell> Cells, int Bytes)
 {
     public PackOutline Outline { get; } = PackOutline.Of(Cells);
 }
 
-/// <summary>What reading a pack has shown.</summary>
-/// <param name="Pack">Null where it is not wanted, or where there was no room for it.</param>
-/// <param name="IsWanted">True where one of its cells is.</param>
-/// <param name="HeldBytes">The memory that it takes once it is loaded.</param>
+/// <summary>The result of reading an archive entry with a filter and a memory limit.</summary>
+/// <param name="Pack">The entry, or null if it isn't wanted or exceeds the memory limit.</param>
+/// <param name="IsWanted">True if any of the entry's cells matched the filter.</param>
+/// <param name="HeldBytes">The memory that the entry uses once it is loaded.</param>
 internal sealed record PackFound(Pack? Pack, bool IsWanted, long HeldBytes)
 {
-    /// <summary>Goes through the cells once. It counts them all, and drops them as soon as they are too many for the room.</summary>
+    /// <summary>
+    /// Reads the cells in one pass. All cells are measured, but they are discarded as soon as they exceed the memory limit.
+    /// </summary>
     public static PackFound Of(PackAddress address, IEnumerable<Cell> cells, int bytes, Func<Cell, bool>? isWanted, long roomBytes)
     {
         var kept = new CompactCells(address.Bucket);
@@ -60,13 +66,16 @@ internal sealed record PackFound(Pack? Pack, bool IsWanted, long HeldBytes)
     }
 }
 
-/// <summary>A pack whose cells are in its bucket for a moment. The index still names it, and it leaves again unless it changes.</summary>
+/// <summary>
+/// An archive entry whose cells are temporarily in its bucket, so that they can be read. The index still refers to the entry, and it is
+/// unloaded again unless it changes.
+/// </summary>
 internal sealed class LoadedPack(PackAddress address, PackOutline outline)
 {
     public PackAddress Address => address;
 
     public PackOutline Outline => outline;
 
-    /// <summary>The memory that its cells took when they came.</summary>
+    /// <summary>The memory that the entry's cells used when they were loaded.</summary>
     public long HeldBytes { get; init; }
 }

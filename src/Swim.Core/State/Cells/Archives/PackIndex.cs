@@ -2,15 +2,18 @@ using System.Runtime.InteropServices;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>The entries of one bucket, as a sorted set in pages. Finding, adding and removing an entry each read one page.</summary>
+/// <summary>
+/// The archive index of one bucket, which maps prefixes of workflow IDs to locations in history files. It is a sorted set, split into pages
+/// that can be swapped to disk. Finding, adding or removing an entry reads only one page.
+/// </summary>
 internal sealed class PackIndex(IndexPages store)
 {
-    // Ascending. None is empty.
+    // The pages are in ascending order, and none is empty.
     private readonly List<IndexPage> _pages = [];
 
     public int Count { get; private set; }
 
-    /// <summary>The least entry that is not below this one.</summary>
+    /// <summary>Returns the least entry that is greater than or equal to the given one, or null.</summary>
     public IndexEntry? FirstFrom(IndexEntry first)
     {
         if (PageOf(first) is var page && page == _pages.Count) return null;
@@ -18,12 +21,12 @@ internal sealed class PackIndex(IndexPages store)
         return entries[PositionOf(first, entries)];
     }
 
-    /// <summary>All that are not below it, ascending. The index must not change meanwhile.</summary>
+    /// <summary>Returns the entries from the given one on, in ascending order. The index must not change during the enumeration.</summary>
     public IEnumerable<IndexEntry> From(IndexEntry first)
     {
         for (var page = PageOf(first); page < _pages.Count; page++)
         {
-            // The caller may read other pages between two entries.
+            // The page is read again for each entry, because the caller may read other pages in between, which reuses the buffer.
             for (var at = PositionOf(first, store.Read(_pages[page])); store.Read(_pages[page]) is var all && at < all.Count; at++)
                 yield return all[at];
         }
@@ -64,7 +67,10 @@ internal sealed class PackIndex(IndexPages store)
         _pages.RemoveAt(page);
     }
 
-    /// <summary>Has these from now on, which ascend. Its pages are left with some room, or the next entries would split them all.</summary>
+    /// <summary>
+    /// Replaces the content with entries that are in ascending order. Each page gets some free space, because the next additions would
+    /// otherwise split every page.
+    /// </summary>
     public void Replace(List<IndexEntry> entries)
     {
         _pages.ForEach(store.Free);
@@ -84,7 +90,7 @@ internal sealed class PackIndex(IndexPages store)
     private static int PositionOf(IndexEntry entry, List<IndexEntry> entries) =>
         CollectionsMarshal.AsSpan(entries).BinarySearch(entry) is var at && at >= 0 ? at : ~at;
 
-    // The first whose last entry is not below it; their count where there is none.
+    // Returns the first page whose last entry isn't less than the given one, or the number of pages if there is none.
     private int PageOf(IndexEntry entry) =>
         CollectionsMarshal.AsSpan(_pages).BinarySearch(new Sought(entry)) is var at && at >= 0 ? at : ~at;
 

@@ -1,9 +1,15 @@
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>Which places must be in memory before cells are merged.</summary>
+/// <summary>
+/// Determines which archived workflows must be loaded into memory before some cells are merged. Workflows are archived and loaded by their
+/// placement hash (<c>WorkflowId.Place</c>), which is the first half of the ID.
+/// </summary>
 internal static class PackPlaces
 {
-    /// <summary>That of each cell's workflow, and those of a child's parent and root. The cells were checked.</summary>
+    /// <summary>
+    /// Returns the placement hash of each cell's workflow and, for a child's lineage cell, those of its parent and root. The cells must
+    /// have been validated.
+    /// </summary>
     public static IEnumerable<ulong> Of(IEnumerable<Cell> cells)
     {
         foreach (var cell in cells)

@@ -2,32 +2,39 @@ using MessagePack;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>Reads packs at once, while a log is opened and nobody waits. Without a <paramref name="disk"/> no pack is read.</summary>
+/// <summary>
+/// Loads archive entries (archived workflow trees) synchronously while the log is replayed, when blocking on the disk delays no caller. If
+/// <paramref name="disk"/> is null, as it is after startup, no entry is read.
+/// </summary>
 internal sealed class PackRecovery(Commons commons, HistoryDisk? disk)
 {
-    /// <summary>The buckets whose block in the checkpoint was read to its end.</summary>
+    /// <summary>The buckets whose checkpoint block was read to its end, and whose archive index is therefore known.</summary>
     public HashSet<int> Indexed { get; } = [];
 
-    /// <summary>Takes the index that ends a bucket's block in a checkpoint, if there is one.</summary>
+    /// <summary>Reads the archive index at the end of a bucket's checkpoint block, if there is one.</summary>
     public void ReadIndex(ref MessagePackReader reader, Bucket bucket)
     {
-        // Only where the manifest is lost does a bucket come twice. The later block has all that the earlier one had, and may
-        // have sealed some of it.
+        // A bucket is read twice only if the checkpoint's manifest is lost. The later block contains everything that the earlier one did,
+        // and may have archived some of it.
         bucket.DropPacks();
         Indexed.Add(bucket.Number);
         if (reader.End) return;
         bucket.Adopt(SealedPart.Read(ref reader, bucket.Number, commons));
+
+        // Cells in memory can belong to an entry of the new index, and an entry must never be only partly in memory.
         var places = bucket.CellsAndTombstones.Select(static cell => cell.Key.Workflow.Place).Distinct();
         Load(bucket, [.. places.SelectMany(bucket.Sealed!.At)]);
     }
 
-    /// <summary>Loads what a record is about to change.</summary>
+    /// <summary>
+    /// Loads the entries with these placement hashes (first halves of workflow IDs), which a log record is about to change.
+    /// </summary>
     public void LoadAt(Bucket? bucket, IEnumerable<ulong> places)
     {
         if (bucket is { HasSealed: true }) Load(bucket, [.. places.Where(bucket.MustLoad).SelectMany(bucket.Sealed!.At)]);
     }
 
-    /// <summary>Brings all that is sealed of a bucket back into memory. Gives how many packs cannot be read.</summary>
+    /// <summary>Moves all of a bucket's archived workflows back into memory. Returns the number of entries that can't be read.</summary>
     public int ThawAll(Bucket bucket)
     {
         if (bucket.Sealed is null) return 0;

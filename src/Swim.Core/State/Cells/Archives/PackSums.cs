@@ -4,28 +4,31 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Packs;
 
-/// <summary>What a bucket has to know of packs without reading them. Those of one pack, or of many added up.</summary>
+/// <summary>
+/// The digest, counts and writers of one archive entry (an archived workflow tree), or the sum of these over many entries. A bucket keeps
+/// the totals of its entries, so that it can compare itself with other replicas without reading history files.
+/// </summary>
 internal sealed class PackSums
 {
     private const int Fields = 6;
 
-    // Ascending.
+    // Sorted by writer ID.
     private readonly List<NamedWriter> _writers = [];
 
-    /// <summary>Their share of <see cref="Bucket.Digest"/>.</summary>
+    /// <summary>The entries' contribution to <see cref="Bucket.Digest"/>.</summary>
     public UInt128 Digest { get; private set; }
 
-    /// <summary>Without tombstones.</summary>
+    /// <summary>The number of cells, excluding tombstones.</summary>
     public int Cells { get; private set; }
 
     public int Workflows { get; private set; }
 
     public int Tombstones { get; private set; }
 
-    /// <summary>As <see cref="Bucket.NamedWriters()"/>.</summary>
+    /// <summary>The writer IDs that the cells refer to, as in <see cref="Bucket.NamedWriters()"/>.</summary>
     public IEnumerable<ulong> Writers => _writers.Select(static writer => writer.Id);
 
-    /// <summary>The highest write of each writer that has a cell in them.</summary>
+    /// <summary>The highest write of each writer that has a cell in the entries.</summary>
     public IEnumerable<Dot> HighestWrites =>
         _writers.Where(static writer => writer.Highest > 0).Select(static writer => new Dot(writer.Id, writer.Highest));
 
@@ -64,7 +67,10 @@ internal sealed class PackSums
         });
     }
 
-    /// <summary>True where whoever has this context has every write of the packs. It may be false although that is so.</summary>
+    /// <summary>
+    /// Returns true if a replica with this causal context has certainly seen every write of the entries. It can return false even if the
+    /// replica has seen them.
+    /// </summary>
     public bool IsWithin(DotContext context) => _writers.TrueForAll(writer => context.SeenUpTo(writer.Id) >= writer.Highest);
 
     public void Add(PackSums other)
@@ -76,7 +82,9 @@ internal sealed class PackSums
         foreach (var writer in other._writers) Count(writer);
     }
 
-    /// <summary>A writer's highest write stays until no pack names that writer.</summary>
+    /// <summary>
+    /// Subtracts the totals of an entry. A writer's highest write isn't lowered, and stays until no entry refers to that writer.
+    /// </summary>
     public void Subtract(PackSums other)
     {
         Digest = unchecked(Digest - other.Digest);
@@ -95,9 +103,10 @@ internal sealed class PackSums
         if (_writers[at].Packs <= 0) _writers.RemoveAt(at);
     }
 
+    // A writer, the number of entries that refer to it, and its highest sequence number in them (0 if it wrote none of their cells).
     private readonly record struct NamedWriter(ulong Id, int Packs, ulong Highest);
 
-    /// <summary>Adds up the cells of one pack, which ascend by key.</summary>
+    /// <summary>Computes the totals of one entry. The cells must be added in the order of their keys.</summary>
     public sealed class Builder
     {
         private readonly PackSums _sums = new();
@@ -122,7 +131,7 @@ internal sealed class PackSums
             if (isFirst) _sums.Workflows++;
         }
 
-        /// <summary>To be called once, after the last cell.</summary>
+        /// <summary>Returns the totals. Call this method once, after the last cell.</summary>
         public PackSums Build()
         {
             _sums._writers.AddRange(_named.Order().Select(id => new NamedWriter(id, 1, _highest.GetValueOrDefault(id))));

@@ -5,8 +5,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells.Packs;
 
 /// <summary>
-/// The part of a bucket that is in history files: the index of its packs, and their sums. A pack is alive only while this index names it.
-/// Design: docs/internals/history.md.
+/// The archived part of a bucket: the index that locates its archive entries (archived workflow trees) in history files, and the totals of
+/// those entries. An entry is live only while this index refers to it. The index is keyed by a prefix of the placement hash
+/// (<c>WorkflowId.Place</c>), so a lookup can return false positives. See docs/internals/history.md.
 /// </summary>
 internal sealed class SealedPart(int bucket, Commons commons)
 {
@@ -14,17 +15,17 @@ internal sealed class SealedPart(int bucket, Commons commons)
 
     public PackSums Sums { get; private set; } = new();
 
-    /// <summary>No sealed cell came later than at this <see cref="Bucket.Version"/>.</summary>
+    /// <summary>The <see cref="Bucket.Version"/> by which all archived cells had arrived.</summary>
     public long Version { get; set; }
 
-    /// <summary>Counts the changes of the index.</summary>
+    /// <summary>A counter of the changes to the index, by which a background job detects that its result is outdated.</summary>
     public long Changes { get; private set; }
 
     public bool IsEmpty => _index.Count == 0;
 
     public IEnumerable<PackAddress> All => From(0).Select(AddressOf).Distinct();
 
-    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
+    /// <summary>Reads the form that <see cref="Write"/> writes, and marks the entries as live in their files.</summary>
     public static SealedPart Read(ref MessagePackReader reader, int bucket, Commons commons)
     {
         reader.ExpectFields(2);
@@ -43,7 +44,7 @@ internal sealed class SealedPart(int bucket, Commons commons)
         return part;
     }
 
-    /// <summary>For a checkpoint: <c>[sums, entries]</c>.</summary>
+    /// <summary>Writes <c>[totals, index entries]</c> for a checkpoint.</summary>
     public void Write(ref MessagePackWriter writer)
     {
         var bytes = new byte[_index.Count * IndexEntry.Bytes];
@@ -54,21 +55,24 @@ internal sealed class SealedPart(int bucket, Commons commons)
         writer.Write(bytes);
     }
 
-    /// <summary>False where no pack has anything at this place. True is wrong for about one place in 16 million for each entry.</summary>
+    /// <summary>
+    /// Returns false if nothing with this placement hash is archived. The chance of a false positive is about 1 in 16 million for each
+    /// index entry.
+    /// </summary>
     public bool MayHave(ulong place)
     {
         var prefix = IndexEntry.PrefixOf(place);
         return _index.FirstFrom(new IndexEntry(prefix, 0, 0))?.Prefix == prefix;
     }
 
-    /// <summary>The packs that may have something at a place.</summary>
+    /// <summary>Returns the entries that may contain a workflow with this placement hash.</summary>
     public IEnumerable<PackAddress> At(ulong place) => Between(place, place);
 
-    /// <summary>The same from one place to another, both included.</summary>
+    /// <summary>Returns the entries that may contain a workflow in an inclusive range of placement hashes.</summary>
     public IEnumerable<PackAddress> Between(ulong first, ulong last) =>
         From(IndexEntry.PrefixOf(first)).TakeWhile(entry => entry.Prefix <= IndexEntry.PrefixOf(last)).Select(AddressOf);
 
-    /// <summary>The entries from a prefix on. The index must not change meanwhile.</summary>
+    /// <summary>Returns the index entries from a prefix on. The index must not change during the enumeration.</summary>
     public IEnumerable<IndexEntry> From(int prefix) => _index.From(new IndexEntry(prefix, 0, 0));
 
     public IEnumerable<PackAddress> In(HistoryFile file) =>
@@ -92,7 +96,7 @@ internal sealed class SealedPart(int bucket, Commons commons)
         OnChanged();
     }
 
-    /// <summary>Gives up packs without knowing what they held. The others have the sums <paramref name="left"/>.</summary>
+    /// <summary>Removes entries whose content is unknown. <paramref name="left"/> holds the totals of all other entries.</summary>
     public void Lose(IReadOnlySet<PackAddress> lost, PackSums left)
     {
         _index.Replace([.. From(0).Where(entry => !lost.Contains(AddressOf(entry)))]);

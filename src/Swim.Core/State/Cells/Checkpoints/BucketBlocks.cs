@@ -6,12 +6,12 @@ using Swim.Core.Storage;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The blocks of one bucket in a checkpoint, as it stands now. Nearly every bucket has one. A large one has several, so that it is never
-/// in memory twice: all but the last are only cells, and get their bytes when somebody takes them, on whichever thread.
+/// A snapshot of one bucket, as the blocks that a checkpoint stores. Nearly every bucket fits in one block. A large bucket is split, so
+/// that it is never in memory twice: all blocks except the last hold only cells, and are encoded on demand by the thread that reads them.
 /// </summary>
 internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
 {
-    // As a frame counts them, which is less than four times their bytes.
+    // Measured by `DeltaFrame.BytesOf`, which is less than four times the encoded size. So each part reaches the minimum size of a block.
     private const int CellsBytes = 4 * CheckpointBlock.PartBytesMin;
     private const int ScratchBytesMax = 256 << 10;
 
@@ -19,7 +19,9 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
     private readonly List<CompactCells> _parts = [];
     private readonly byte[] _last;
 
-    /// <summary>A bucket of the usual size is encoded in <paramref name="scratch"/>, which is free again afterwards.</summary>
+    /// <summary>
+    /// Takes the snapshot. A bucket of typical size is encoded in <paramref name="scratch"/>, which the caller can reuse afterward.
+    /// </summary>
     public BucketBlocks(Bucket bucket, ArrayBufferWriter<byte>? scratch = null)
     {
         _bucket = bucket.Number;
@@ -44,7 +46,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    // The context comes last: it must never be ahead of the cells.
+    // Only the last block has the causal context, because a context must never contain writes whose cells haven't been read yet.
     private ReadOnlyMemory<byte> Encode(List<Cell> cells, Bucket? ended, ArrayBufferWriter<byte>? scratch = null)
     {
         var buffer = scratch ?? new ArrayBufferWriter<byte>(Math.Max(4_096, cells.Sum(DeltaFrame.BytesOf)));

@@ -6,13 +6,17 @@ using Swim.Core.Storage;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Gives the state piece by piece to the log's next checkpoint: the shards in which anything changed since the last one. Each piece is
-/// made between two inputs, so each bucket in it stands as of one position of the log. The host asks for the next piece once the one
-/// before is written: one waits at a time, however slow the disk.
+/// Produces a checkpoint of the <c>CellStore</c> piece by piece, so that old log files can be deleted without pausing the node. A
+/// checkpoint rewrites only the shards (files of 64 buckets) that have changed since the previous one, and writing them all is called a
+/// round.
 /// </summary>
+/// <remarks>
+/// Each piece is created between two inputs, so each bucket in it is consistent with one log position. The host requests the next piece
+/// only after it has written the previous one, so at most one piece waits, however slow the disk is.
+/// </remarks>
 internal sealed class Checkpointer(CellStore store)
 {
-    /// <summary>A piece is closed once it holds this many bytes; a single larger bucket is one piece.</summary>
+    /// <summary>A piece is closed once it reaches this size. A single larger bucket forms its own piece.</summary>
     public const int PieceBytes = 256 << 10;
 
     private readonly SortedSet<int> _left = [];
@@ -20,15 +24,19 @@ internal sealed class Checkpointer(CellStore store)
     private int _nextBucket;
     private long _base;
     private bool _begins;
+
+    // The history files that had no live entries when the round began. They can be deleted once the round completes.
     private List<HistoryFile> _dead = [];
     private long _freedBytes;
+
+    // The workflows whose payloads the current piece shares.
     private List<WorkflowCells> _loan = [];
     private ArrayBufferWriter<byte> _scratch = new();
 
-    /// <summary>True while a round is under way.</summary>
+    /// <summary>True while a round is in progress.</summary>
     public bool IsUnderWay { get => store.History.IsCheckpointUnderWay; private set => store.History.IsCheckpointUnderWay = value; }
 
-    /// <summary>Begins a round over all that the records up to <paramref name="position"/> wrote.</summary>
+    /// <summary>Starts a round that covers everything that the log records up to <paramref name="position"/> wrote.</summary>
     public void Begin(long position)
     {
         Invariant.Holds(!IsUnderWay, "one checkpoint is made at a time");
@@ -39,7 +47,9 @@ internal sealed class Checkpointer(CellStore store)
         _left.UnionWith(_round.Select(Shards.Of));
     }
 
-    /// <summary>The next piece; it tells of nothing beyond <paramref name="position"/>, the last record so far.</summary>
+    /// <summary>
+    /// Returns the next piece. <paramref name="position"/> is that of the latest log record, and the piece contains nothing later.
+    /// </summary>
     public CheckpointPiece Next(long position)
     {
         Invariant.Holds(IsUnderWay && (_begins || _left.Count > 0), "a piece is taken from a round that has one");
@@ -52,12 +62,12 @@ internal sealed class Checkpointer(CellStore store)
         return piece.EndsRound && store.History.All.Except(_dead).Any() ? piece with { NamesHistory = true } : piece;
     }
 
-    /// <summary>The round is over; unless it <paramref name="isCompleted"/>, what it was to save is unsaved still.</summary>
+    /// <summary>Ends the round. If it didn't complete, its buckets are marked as changed again.</summary>
     public void End(bool isCompleted)
     {
         if (!isCompleted) store.ReturnUnsaved(_round);
         else store.History.Unnamed.AddRange(_dead);
-        // Also after a round without room, or the next would be asked for at once.
+        // This also applies to a round that ran out of disk space. Otherwise, the next checkpoint would be requested at once.
         store.History.FreedBytes -= _freedBytes;
         store.Commons.Loans.End(_loan);
         _left.Clear();
@@ -74,6 +84,8 @@ internal sealed class Checkpointer(CellStore store)
         {
             if (bytes >= PieceBytes) return (blocks, false);
             var own = store.Find(number) is { } bucket ? new BucketBlocks(bucket, _scratch) : null;
+
+            // A bucket with several blocks gets a piece to itself.
             if (own is { Count: > 1 } && blocks.Count > 0) return (blocks, false);
             _nextBucket = number + 1;
             if (own is null) continue;

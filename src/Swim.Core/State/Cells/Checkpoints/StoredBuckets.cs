@@ -8,20 +8,26 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Cells;
 
-/// <summary>One bucket as it lies in a node's directory.</summary>
-/// <param name="Number">Its number on the ring.</param>
-/// <param name="Cells">How many cells it has; tombstones do not count.</param>
-/// <param name="Tombstones">How many workflows it knows to have been collected.</param>
-/// <param name="CellsSha256">SHA-256 of the canonical bytes of all its cells, tombstones among them: equal on two nodes exactly when what they hold is.</param>
-/// <param name="ContextSha256">SHA-256 of the canonical bytes of the writes seen.</param>
+/// <summary>Summarizes one bucket as it is stored in a node's data directory.</summary>
+/// <param name="Number">The bucket's number.</param>
+/// <param name="Cells">The number of cells, excluding tombstones.</param>
+/// <param name="Tombstones">The number of tombstones, each of which records a deleted workflow.</param>
+/// <param name="CellsSha256">
+/// The SHA-256 hash of the canonical bytes of all cells, including tombstones. It is equal on two nodes exactly when they store the same
+/// cells.
+/// </param>
+/// <param name="ContextSha256">The SHA-256 hash of the canonical bytes of the causal context, which is the set of writes seen.</param>
 public sealed record StoredBucket(int Number, int Cells, int Tombstones, string CellsSha256, string ContextSha256);
 
-/// <summary>The buckets in a node's directory, read in the same way as by a start, without changing anything.</summary>
+/// <summary>
+/// Inspects a node's data directory offline. It recovers the buckets in the same way as a starting node, but changes nothing on disk, so
+/// that tools can verify a directory or compare replicas.
+/// </summary>
 public static class StoredBuckets
 {
     /// <summary>
-    /// Those of which anything is known, ascending, and what is wrong with the files: what cannot be read is left out. Throws
-    /// <see cref="DiskException"/> when the medium fails.
+    /// Returns the problems found in the files, and a summary of each bucket that has any state, in ascending order. Unreadable data is
+    /// left out. Throws <see cref="DiskException"/> if the disk fails.
     /// </summary>
     public static (LogInspection Log, IReadOnlyList<StoredBucket> Buckets) Of(IDisk disk)
     {
@@ -30,7 +36,8 @@ public static class StoredBuckets
     }
 
     /// <summary>
-    /// What is wrong with the log, the checkpoint, and the history files that it needs. Throws as <see cref="Of(IDisk)"/>.
+    /// Returns the problems found in the log, the checkpoint, and the history files that the checkpoint needs. Throws the same exceptions
+    /// as <see cref="Of(IDisk)"/>.
     /// </summary>
     public static LogInspection Verify(IDisk disk)
     {
@@ -59,7 +66,7 @@ public static class StoredBuckets
         return HistoryFormat.IsWhole(file, history.Number) ? null : new LogFault(history.Name, "a block is damaged", RefusesStart: false);
     }
 
-    // One at a time, since all history together may not fit into memory.
+    // Buckets are unarchived and dropped one at a time, because the whole history may not fit in memory.
     private static StoredBucket TakeOut(CellStore store, Bucket bucket)
     {
         store.Packs.ThawAll(bucket);
@@ -85,7 +92,7 @@ public static class StoredBuckets
         return Convert.ToHexStringLower(SHA256.HashData(buffer.WrittenSpan));
     }
 
-    // A fault of that file for the inspection: a node does not start with it either.
+    // Reports malformed content as a corrupt file, because a node wouldn't start with it either.
     private static void Take(string what, Action recover)
     {
         try

@@ -3,18 +3,23 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The cluster uses a higher level of the workflow language, and that is durable here: for the membership.</summary>
+/// <summary>
+/// Tells the membership protocol that the cluster now uses a higher language level, and that this fact is durable on this node.
+/// </summary>
 public sealed record LevelRaised(int Level) : Output;
 
-/// <summary>The highest language level that anybody used in this cluster, as the system bucket tells. It never falls.</summary>
+/// <summary>
+/// Caches the cluster's language level, which is the highest version of the workflow language that has ever been used in the cluster. The
+/// value comes from the system bucket, which holds cluster-wide state, and never decreases.
+/// </summary>
 internal sealed class ClusterLevel
 {
     private long _version;
 
-    /// <summary>0 until something was used that the first release lacks.</summary>
+    /// <summary>The level. It is 0 until a feature has been used that the first release doesn't have.</summary>
     public int Value { get; private set; }
 
-    /// <summary>Reads the bucket where it changed since the last time; true when the level rose.</summary>
+    /// <summary>Rereads the system bucket if it has changed. Returns true if the level has increased.</summary>
     public bool Refresh(CellStore store)
     {
         if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return false;

@@ -4,23 +4,28 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Tells that clusters with separate pasts have become one. An origin cell names the members of its cluster, so two that have no member in
-/// common mean a join. A low-water mark from before the join says nothing about what the other cluster stored.
-/// Design: docs/internals/state.md.
+/// Detects that clusters with separate histories have joined. Each cluster writes an origin cell that lists its members, so two origins
+/// without a common member reveal a join. See docs/internals/state.md.
 /// </summary>
+/// <remarks>
+/// A bucket rejects unknown workflows that are older than its low-water mark, because it assumes that they were deleted. A mark from before
+/// a join says nothing about the other cluster's workflows, so it must be ignored.
+/// </remarks>
 internal sealed class ClusterOrigins(CellStore store)
 {
-    // All other digests are odd.
+    // All other digests are odd, so none of them equals this value.
     private const ulong Unwritten = 2;
 
     private readonly SortedSet<NodeId> _own = [];
+
+    // The version of the system bucket from which the fields below were computed.
     private long _version;
     private int _count;
     private ulong _digest;
     private bool _isOwnUnwritten;
     private Cell? _join;
 
-    /// <summary>How many clusters this one is made of; zero until it has an origin.</summary>
+    /// <summary>The number of separate clusters from which this cluster was formed. It is zero until the cluster has an origin.</summary>
     public int Count
     {
         get
@@ -30,10 +35,10 @@ internal sealed class ClusterOrigins(CellStore store)
         }
     }
 
-    /// <summary>The members that <see cref="NoteOwn"/> was given.</summary>
+    /// <summary>The members of this node's own origin, as passed to <see cref="NoteOwn"/>.</summary>
     public IReadOnlySet<NodeId> Own => _own;
 
-    /// <summary>True while no origin cell names any of <see cref="Own"/>. That origin counts already.</summary>
+    /// <summary>True while no origin cell lists any of <see cref="Own"/>. The local origin counts even before it is written.</summary>
     public bool IsOwnUnwritten
     {
         get
@@ -43,26 +48,28 @@ internal sealed class ClusterOrigins(CellStore store)
         }
     }
 
-    /// <summary>Equal on two nodes that know the same origins, all of them written. Never zero.</summary>
+    /// <summary>
+    /// A hash that is equal on two nodes that know the same origins, provided that all of them have been written. It is never zero.
+    /// </summary>
     public ulong Digest => IsOwnUnwritten ? Unwritten : _digest | 1;
 
-    /// <summary>True from the moment when another origin arrives until a member has written the time of that join.</summary>
+    /// <summary>True from when another origin arrives until a member has written the time of that join.</summary>
     public bool IsJoinUnrecorded => Count > 1 && (_join is null || _join.Key.Subkey.A < (ulong)Count);
 
-    /// <summary>When the last join was recorded; zero if there was none.</summary>
+    /// <summary>When the last join was recorded, or zero if there was none.</summary>
     public HlcTimestamp JoinedAt => Count > 1 && _join is not null ? _join.Timestamp : HlcTimestamp.Zero;
 
     public static CellKey KeyOfOrigin(NodeId founder) => new(SystemCells.Id, CellKind.ClusterOrigin, new Subkey(founder.Value));
 
     public static CellKey KeyOfJoin(int origins) => new(SystemCells.Id, CellKind.ClustersJoined, new Subkey((ulong)origins));
 
-    /// <summary>True where a join may have brought work from before that time that some member has not received yet.</summary>
+    /// <summary>Returns true if a join after this time may have brought older work that some member hasn't received yet.</summary>
     public bool HasJoinAfter(HlcTimestamp time) => IsJoinUnrecorded || time < JoinedAt;
 
-    /// <summary>The bucket's low-water mark, or zero while it does not cover all that a join has brought.</summary>
+    /// <summary>Returns the bucket's low-water mark, or zero while the mark predates a join.</summary>
     public HlcTimestamp FloorOf(Bucket bucket) => HasJoinAfter(bucket.Forgotten.Floor) ? HlcTimestamp.Zero : bucket.Forgotten.Floor;
 
-    /// <summary>This node has old work of a cluster with these members, and knows of no origin for it.</summary>
+    /// <summary>Records that this node has old work from a cluster with these members, for which it knows no origin cell.</summary>
     public void NoteOwn(IEnumerable<NodeId> members)
     {
         _own.UnionWith(members);

@@ -2,7 +2,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>Reads from the system bucket what is paused: the whole cluster after a restore, or single pools and handlers.</summary>
+/// <summary>
+/// Caches what is paused: the whole cluster (as after a restore), or individual pools and handlers. The pauses are cells in the system
+/// bucket, which holds cluster-wide state, and are reread whenever that bucket changes.
+/// </summary>
 internal sealed class ClusterPause(CellStore store)
 {
     public static readonly CellKey Key = new(SystemCells.Id, CellKind.ClusterPaused, default);
@@ -15,7 +18,10 @@ internal sealed class ClusterPause(CellStore store)
 
     public PoolPauses Pools => Read().Pools;
 
-    /// <summary>The cells of all active pauses, or null. A node must receive them no later than the work that they hold back.</summary>
+    /// <summary>
+    /// The cells of all active pauses, or null if there are none. Repair attaches them to its messages, because a node must receive a pause
+    /// no later than the work that it blocks.
+    /// </summary>
     public DeltaFrame? Frame => Read().Frame;
 
     public static byte[] Encode(bool isOn) => CellPayloads.Write((ref writer) => writer.Write(isOn));

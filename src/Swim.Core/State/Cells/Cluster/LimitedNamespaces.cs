@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The namespaces with limits, as the system bucket has them.</summary>
+/// <summary>
+/// Caches the namespaces that have limits. The limits are cells in the system bucket, which holds cluster-wide state, and are reread
+/// whenever that bucket changes.
+/// </summary>
 internal sealed class LimitedNamespaces
 {
     private readonly SortedDictionary<string, NamespaceLimits> _all = new(StringComparer.Ordinal);

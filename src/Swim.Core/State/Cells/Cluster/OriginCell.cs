@@ -4,10 +4,13 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The value of an origin cell: who wrote it and when, and the members that the cluster had then.</summary>
+/// <summary>
+/// Serializes a cluster origin cell, which records who wrote it, when, and which members the cluster had at that time. Two origins without
+/// a common member reveal that separate clusters have joined (see <c>ClusterOriginTracker</c>).
+/// </summary>
 internal static class OriginCell
 {
-    // As many as fit into a cell.
+    // About as many member IDs as fit in one cell.
     private const int MembersMax = 7_000;
 
     public static byte[] Encode(NodeId by, long atUnixMs, IReadOnlyCollection<NodeId> members)
@@ -23,7 +26,10 @@ internal static class OriginCell
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>The founder and the members that the cell names. Older nodes pass the cell on unchecked, so it may hold anything.</summary>
+    /// <summary>
+    /// Returns the cell's writer and the members that it lists. Older nodes forward this kind of cell without validating it, so a malformed
+    /// payload is tolerated.
+    /// </summary>
     public static List<NodeId> MembersOf(Cell cell)
     {
         List<NodeId> members = [new(cell.Key.Subkey.A)];

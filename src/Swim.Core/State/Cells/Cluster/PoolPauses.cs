@@ -4,13 +4,18 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Cells;
 
-/// <summary>An immutable view of the pools and handlers that are paused or throttled. Design: docs/internals/jobs.md.</summary>
+/// <summary>
+/// An immutable snapshot of the pools and handlers that are paused or throttled, built from cells in the system bucket. The planner
+/// consults it before it starts a task. See docs/internals/jobs.md.
+/// </summary>
 internal sealed class PoolPauses
 {
-    /// <summary>Active pauses accompany every page of a repair, so there must be few.</summary>
+    /// <summary>The maximum number of active pauses. It is low because every page of a repair carries them all.</summary>
     public const int ActiveMax = 100;
 
-    /// <summary>A resumed name keeps its cell, so that an outdated replica can't pause it again.</summary>
+    /// <summary>
+    /// The maximum number of stored pauses. A resumed pool or handler keeps its cell, so that an outdated replica can't pause it again.
+    /// </summary>
     public const int StoredMax = 10_000;
 
     private readonly Dictionary<(string Namespace, string Name), (PoolPause Pause, Limit? Throttle)> _byName = [];

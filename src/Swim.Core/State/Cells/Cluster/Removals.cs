@@ -3,22 +3,28 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The removed members changed, as far as they are durable here: for the membership. All of them, ascending by node.</summary>
+/// <summary>
+/// Tells the membership protocol that the set of removed members has changed. It lists all removals that are durable on this node, sorted
+/// by node ID.
+/// </summary>
 public sealed record RemovalsChanged(IReadOnlyList<Removal> Removals) : Output;
 
-/// <summary>The members that were removed, as the system bucket tells: of each node the latest removal.</summary>
+/// <summary>
+/// Caches the latest removal of each member that has been permanently removed from the cluster. The removals are cells in the system
+/// bucket, which holds cluster-wide state.
+/// </summary>
 internal sealed class Removals
 {
     private readonly SortedDictionary<NodeId, Removal> _byNode = [];
     private long _version;
 
-    /// <summary>All, ascending by node.</summary>
+    /// <summary>All removals, sorted by node ID.</summary>
     public IReadOnlyList<Removal> All => [.. _byNode.Values];
 
-    /// <summary>The latest removal of a node, or null.</summary>
+    /// <summary>Returns the latest removal of a node, or null.</summary>
     public Removal? Find(NodeId node) => _byNode.GetValueOrDefault(node);
 
-    /// <summary>Reads the bucket where it changed since the last time; true when a removal was new.</summary>
+    /// <summary>Rereads the system bucket if it has changed. Returns true if it has a new removal.</summary>
     public bool Refresh(CellStore store)
     {
         if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return false;

@@ -2,10 +2,13 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The IDs of revoked tokens, as the system bucket has them.</summary>
+/// <summary>
+/// Caches the IDs of revoked access tokens. The revocations are cells in the system bucket, which holds cluster-wide state, and are reread
+/// whenever that bucket changes.
+/// </summary>
 internal sealed class Revocations
 {
-    /// <summary>Every member keeps them all, for ever.</summary>
+    /// <summary>The maximum number of revocations. Every member stores all of them permanently.</summary>
     public const int Max = 65_536;
 
     private SortedSet<ulong> _tokens = [];
@@ -13,7 +16,7 @@ internal sealed class Revocations
 
     public static CellKey KeyOf(ulong token) => new(SystemCells.Id, CellKind.TokenRevoked, new Subkey(token));
 
-    /// <summary>A set that is never changed, so any thread may read it.</summary>
+    /// <summary>Returns the IDs of the revoked tokens. The returned set is never modified, so any thread can read it.</summary>
     public IReadOnlySet<ulong> In(CellStore store)
     {
         if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return _tokens;

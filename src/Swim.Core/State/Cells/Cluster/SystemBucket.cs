@@ -2,7 +2,10 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Cells;
 
-/// <summary>What the system bucket tells of the cluster itself.</summary>
+/// <summary>
+/// Provides typed, cached views of the system bucket. Every member stores that bucket, and it holds facts about the cluster itself instead
+/// of workflows.
+/// </summary>
 internal sealed class SystemBucket(CellStore store)
 {
     private readonly LimitedNamespaces _limited = new();
@@ -11,18 +14,18 @@ internal sealed class SystemBucket(CellStore store)
     /// <summary>The language level that the cluster uses.</summary>
     public ClusterLevel Level { get; } = new();
 
-    /// <summary>Who was removed.</summary>
+    /// <summary>The members that have been removed.</summary>
     public Removals Removals { get; } = new();
 
-    /// <summary>Whether the cluster is paused.</summary>
+    /// <summary>The pauses of the whole cluster, and of individual pools and handlers.</summary>
     public ClusterPause Pause { get; } = new(store);
 
-    /// <summary>The clusters that this one is made of.</summary>
+    /// <summary>The separate clusters from which this cluster was formed.</summary>
     public ClusterOrigins Origins { get; } = new(store);
 
-    /// <summary>The IDs of the tokens that are refused; the set never changes.</summary>
+    /// <summary>The IDs of the revoked tokens. A returned set is never modified.</summary>
     public IReadOnlySet<ulong> Revocations => _revocations.In(store);
 
-    /// <summary>The namespaces that have limits.</summary>
+    /// <summary>The limits of each namespace that has any.</summary>
     public IReadOnlyDictionary<string, NamespaceLimits> Limits => _limited.In(store);
 }

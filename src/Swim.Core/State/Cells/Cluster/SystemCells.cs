@@ -4,34 +4,38 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>A member that was taken off the ring for good, as it was up to a boot epoch.</summary>
-/// <param name="Node">Which.</param>
-/// <param name="Epoch">Its boot counter then: what it does in a later life, with nothing of this one, is another matter.</param>
-/// <param name="By">The node that wrote it.</param>
-/// <param name="AtUnixMs">When, by that node's clock.</param>
+/// <summary>Records that a member has been permanently removed from the cluster.</summary>
+/// <param name="Node">The removed member.</param>
+/// <param name="Epoch">
+/// The member's epoch (its startup counter) at the time. The removal doesn't apply if the node later returns without its old state.
+/// </param>
+/// <param name="By">The node that wrote the removal.</param>
+/// <param name="AtUnixMs">When the removal was written, by the writing node's clock.</param>
 public sealed record Removal(NodeId Node, ulong Epoch, NodeId By, long AtUnixMs);
 
 /// <summary>
-/// The cells of the system bucket: their keys and the bytes of their values. They belong to no workflow; all of them stand under
-/// one id, which no other bucket's cells are looked up by.
+/// Defines the keys and payloads of cells in the system bucket, which holds cluster-wide state. These cells belong to no workflow, so they
+/// all use one placeholder workflow ID.
 /// </summary>
 internal static class SystemCells
 {
-    /// <summary>Stands where cells of workflows name theirs.</summary>
+    /// <summary>The placeholder workflow ID of all system cells, which is zero.</summary>
     public static readonly WorkflowId Id;
 
-    /// <summary>Where the removal of a node at an epoch stands: two removals never contend for a cell.</summary>
+    /// <summary>
+    /// Returns the key of a node's removal at an epoch. The epoch is part of the key, so two removals never overwrite each other.
+    /// </summary>
     public static CellKey KeyOfRemoval(NodeId node, ulong epoch) => new(Id, CellKind.MemberRemoved, new Subkey(node.Value, epoch));
 
     /// <summary>
-    /// Where it stands that the cluster uses a language level. No cell takes the place of another, so the level never falls.
+    /// Returns the key that records the use of a language level. Each level has its own cell, so the cluster's level never decreases.
     /// </summary>
     public static CellKey KeyOfLevel(int level) => new(Id, CellKind.LevelRaised, new Subkey((ulong)level));
 
-    /// <summary>Bytes of a removal: <c>[by, at]</c>; the rest is the key.</summary>
+    /// <summary>Encodes a removal as <c>[by, at]</c>. The node and the epoch are in the cell's key.</summary>
     public static byte[] Encode(Removal removal) => Encode(removal.By, removal.AtUnixMs);
 
-    /// <summary>Bytes of who wrote something, and when by that node's clock.</summary>
+    /// <summary>Encodes which node wrote a cell, and when by that node's clock.</summary>
     public static byte[] Encode(NodeId by, long atUnixMs)
     {
         var buffer = new ArrayBufferWriter<byte>(24);
@@ -43,7 +47,10 @@ internal static class SystemCells
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads the level of a key; throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>
+    /// Validates a language level cell, and returns the level in its key. Throws <see cref="MessagePackSerializationException"/> if the
+    /// cell is malformed.
+    /// </summary>
     public static int ReadLevel(in CellKey key, ref MessagePackReader reader)
     {
         Malformed.Unless(key.Subkey is { A: > 0 and <= int.MaxValue, B: 0, C: 0 }, "a level is a number from 1 on");
@@ -51,14 +58,14 @@ internal static class SystemCells
         return (int)key.Subkey.A;
     }
 
-    /// <summary>The removal of a cell that was checked.</summary>
+    /// <summary>Decodes a validated removal cell.</summary>
     public static Removal Removal(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadRemoval(cell.Key, ref reader);
     }
 
-    /// <summary>Reads a removal; throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>Reads a removal. Throws <see cref="MessagePackSerializationException"/> if the cell is malformed.</summary>
     public static Removal ReadRemoval(in CellKey key, ref MessagePackReader reader)
     {
         Malformed.Unless(key.Subkey is { A: > 0, B: > 0, C: 0 } && reader.ReadArrayHeader() >= 2, "a removal names node and epoch");

@@ -3,13 +3,20 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>Something that a replica forgets of one bucket at one moment: its floor rises, tombstones go, workflows are set aside, writers' entries retire.</summary>
-/// <param name="Bucket">Which bucket.</param>
-/// <param name="Floor">Its floor from then on, where it is not above that already.</param>
-/// <param name="Dropped">Whose tombstones go.</param>
-/// <param name="SetAside">Whose cells are kept aside: every other home owner refuses them.</param>
+/// <summary>
+/// Describes one atomic cleanup of a bucket's replica, as it is applied in memory and written to the log. It can raise the low-water mark,
+/// drop tombstones, quarantine workflows, and retire writer IDs.
+/// </summary>
+/// <param name="Bucket">The bucket's number.</param>
+/// <param name="Floor">
+/// The new low-water mark, below which unknown workflows are rejected. It has no effect if the current mark is higher.
+/// </param>
+/// <param name="Dropped">The workflows whose tombstones are dropped.</param>
+/// <param name="SetAside">The workflows that are quarantined, for example because every other home owner rejects them.</param>
 internal sealed record Forgetting(int Bucket, HlcTimestamp Floor, IReadOnlyList<WorkflowId> Dropped, IReadOnlyList<WorkflowId> SetAside)
 {
-    /// <summary>Which writers the context forgets, each with the last of its writes that was seen. Default none.</summary>
+    /// <summary>
+    /// The writer IDs to remove from the causal context, each with the last sequence number that was seen. The default is none.
+    /// </summary>
     public IReadOnlyList<(ulong Writer, ulong Seq)> Retired { get; init; } = [];
 }

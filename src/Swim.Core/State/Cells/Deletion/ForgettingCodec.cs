@@ -5,9 +5,14 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Bytes of forgetting in this node's own log. A record has a list of <c>[bucket, floor, dropped, set aside]</c>, of five
-/// parts where <c>[writer, seq, ...]</c> retire, a bucket in a checkpoint
-/// <c>[floor, frame of the cells set aside | nil]</c> behind its frame. Reading throws <see cref="MessagePackSerializationException"/>.
+/// Serializes the state of deletion for this node's own log and checkpoints. The read methods throw
+/// <see cref="MessagePackSerializationException"/> for malformed input.
+/// <para>There are two forms:</para>
+/// <list type="bullet">
+/// <item>A log record has a list of purges, each <c>[bucket, low-water mark, dropped tombstones, quarantined workflows]</c>. A fifth field,
+/// <c>[writer, seq, …]</c>, follows if writers are retired.</item>
+/// <item>In a checkpoint, a bucket's frame of cells is followed by <c>[low-water mark, frame of quarantined cells or nil]</c>.</item>
+/// </list>
 /// </summary>
 internal static class ForgettingCodec
 {
@@ -59,7 +64,10 @@ internal static class ForgettingCodec
         return retired;
     }
 
-    /// <summary>What stays of forgetting in a checkpoint; the tombstones are among the cells of the frame before.</summary>
+    /// <summary>
+    /// Writes a bucket's low-water mark and quarantined cells to a checkpoint. The tombstones are in the preceding frame, with the other
+    /// cells.
+    /// </summary>
     public static void WriteState(ref MessagePackWriter writer, Bucket bucket)
     {
         var forgotten = bucket.Forgotten;
@@ -69,9 +77,12 @@ internal static class ForgettingCodec
         else DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket.Number, [.. forgotten.Aside], null));
     }
 
+    /// <summary>
+    /// Reads the form that <c>WriteState</c> writes. A damaged bucket gets no low-water mark, because it may be missing older workflows.
+    /// </summary>
     public static void ReadState(ref MessagePackReader reader, Forgotten forgotten, bool isPossiblyDamaged)
     {
-        // A checkpoint of a version that forgot nothing ends with the frame.
+        // In a checkpoint from a version without deletion, the block ends after the frame.
         if (reader.End) return;
         reader.ReadArrayHeader();
         var floor = new HlcTimestamp(reader.ReadUInt64());
@@ -79,7 +90,7 @@ internal static class ForgettingCodec
         if (!reader.TryReadNil()) forgotten.SetAside(DeltaFrameCodec.Read(ref reader).Cells);
     }
 
-    /// <summary>Ids as pairs of numbers.</summary>
+    /// <summary>Writes workflow IDs as one flat array with two numbers for each ID.</summary>
     public static void WriteIds(ref MessagePackWriter writer, IReadOnlyList<WorkflowId> ids)
     {
         writer.WriteArrayHeader(ids.Count * 2);
@@ -90,7 +101,7 @@ internal static class ForgettingCodec
         }
     }
 
-    /// <summary>Reads what <see cref="WriteIds"/> wrote.</summary>
+    /// <summary>Reads the form that <see cref="WriteIds"/> writes.</summary>
     public static List<WorkflowId> ReadIds(ref MessagePackReader reader)
     {
         var numbers = reader.ReadArrayHeader();

@@ -4,36 +4,47 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What one bucket knows of workflows that are no longer in it: the tombstones of those that were collected, the floor below which an
-/// unknown one is refused, and the cells that were set aside since every other home owner had refused them. Part of the log's records
-/// and of checkpoints. Design: docs/internals/state.md.
+/// Keeps deleted workflows from coming back to one bucket when another replica still has their cells. Its state is stored in the log and in
+/// checkpoints. See docs/internals/state.md.
+/// <para>The table holds three things:</para>
+/// <list type="bullet">
+/// <item>The tombstones of deleted workflows, which override any cells that arrive later.</item>
+/// <item>The low-water mark, which takes over once tombstones have been dropped. An unknown workflow that is older than the mark is
+/// rejected.</item>
+/// <item>The quarantined cells of workflows that this node had, but that every other home owner rejected.</item>
+/// </list>
 /// </summary>
 internal sealed class Forgotten
 {
     private readonly SortedDictionary<WorkflowId, (Cell Cell, long Version)> _tombstones = [];
+
+    // The same keys as in `_tombstones`, because `SortedDictionary` has no range queries.
     private readonly SortedSet<WorkflowId> _ids = [];
     private readonly SortedDictionary<CellKey, Cell> _aside = [];
 
-    /// <summary>Every workflow submitted before it is known here or was forgotten. Only rises; zero refuses nothing.</summary>
+    /// <summary>
+    /// Every workflow that was submitted before this time is either known to this replica or deleted. The mark only rises, unless data is
+    /// lost. Zero rejects nothing.
+    /// </summary>
     public HlcTimestamp Floor { get; private set; }
 
-    /// <summary>How many tombstones there are.</summary>
+    /// <summary>The number of tombstones.</summary>
     public int TombstoneCount => _tombstones.Count;
 
-    /// <summary>The tombstones, ascending by workflow, each with the <see cref="Bucket.Version"/> at which it came.</summary>
+    /// <summary>The tombstones, sorted by workflow ID, each with the <see cref="Bucket.Version"/> at which it arrived.</summary>
     public IEnumerable<(Cell Cell, long Version)> Tombstones => _tombstones.Values;
 
-    /// <summary>Cells that were set aside, ascending by key.</summary>
+    /// <summary>The quarantined cells, sorted by key.</summary>
     public IReadOnlyCollection<Cell> Aside => _aside.Values;
 
-    /// <summary>The tombstone of a workflow, or null.</summary>
+    /// <summary>Returns the tombstone of a workflow, or null.</summary>
     public Cell? Find(WorkflowId workflow) =>
         _tombstones.Count > 0 && _tombstones.TryGetValue(workflow, out var found) ? found.Cell : null;
 
-    /// <summary>True for the tombstone of a child that was deleted before its top-level workflow was submitted again.</summary>
+    /// <summary>Returns true if a child's tombstone was written before its top-level workflow was submitted again.</summary>
     public static bool IsOfEarlierTree(Cell tombstone, HlcTimestamp rootCreated) => tombstone.Timestamp < rootCreated;
 
-    /// <summary>The first workflow at a place that has a tombstone, or null.</summary>
+    /// <summary>Returns the lowest ID with a tombstone that has this placement hash (the first half of the ID), or null.</summary>
     public WorkflowId? FirstAt(ulong place)
     {
         if (_ids.Count == 0) return null;
@@ -41,7 +52,7 @@ internal sealed class Forgotten
         return here.Count == 0 ? null : here.Min;
     }
 
-    /// <summary>Takes a tombstone in; false when there was one at least as great.</summary>
+    /// <summary>Stores a tombstone. Returns false if the workflow already has an equal or greater tombstone.</summary>
     public bool TryBury(Cell tombstone, long version)
     {
         var id = tombstone.Key.Workflow;
@@ -51,20 +62,22 @@ internal sealed class Forgotten
         return true;
     }
 
-    /// <summary>Drops a tombstone; nothing happens where there is none.</summary>
+    /// <summary>Removes a workflow's tombstone, if there is one.</summary>
     public void Drop(WorkflowId workflow)
     {
         _tombstones.Remove(workflow);
         _ids.Remove(workflow);
     }
 
-    /// <summary>Raises the floor; one that is not above it changes nothing.</summary>
+    /// <summary>Raises the low-water mark. A lower value has no effect.</summary>
     public void Raise(HlcTimestamp floor) => Floor = floor > Floor ? floor : Floor;
 
-    /// <summary>What the floor stands for is lost: nothing is refused.</summary>
+    /// <summary>
+    /// Resets the low-water mark to zero, so that no workflow is rejected. This is necessary when the mark's guarantee no longer holds.
+    /// </summary>
     public void LoseFloor() => Floor = HlcTimestamp.Zero;
 
-    /// <summary>Keeps cells aside: of two under one key the greater.</summary>
+    /// <summary>Adds cells to the quarantine. Of two cells with the same key, the greater one stays.</summary>
     public void SetAside(IEnumerable<Cell> cells)
     {
         foreach (var cell in cells)
@@ -73,7 +86,9 @@ internal sealed class Forgotten
         }
     }
 
-    /// <summary><paramref name="cells"/>, ascending by key, with the tombstones among them: no workflow has both.</summary>
+    /// <summary>
+    /// Interleaves the tombstones with <paramref name="cells"/>, which must be sorted by key. No workflow has both cells and a tombstone.
+    /// </summary>
     public IEnumerable<Cell> MergeWith(IEnumerable<Cell> cells)
     {
         using var tombstones = _tombstones.Values.GetEnumerator();

@@ -4,12 +4,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>Tells the current version of a schedule from what it has replaced. Design: docs/internals/execution.md.</summary>
+/// <summary>
+/// Distinguishes the current version of a schedule from the versions that it has replaced, so that their chunks can be purged. A schedule
+/// is stored like a workflow, and each save or deletion overwrites its one <c>Schedule</c> cell. See docs/internals/execution.md.
+/// </summary>
 internal static class ScheduleVersions
 {
     public static bool IsSchedule(WorkflowId id) => id.Content == ScheduleCommand.Content;
 
-    /// <summary>True for the cell that a save or a deletion writes.</summary>
+    /// <summary>Returns true for the cell that saving or deleting a schedule writes.</summary>
     public static bool IsVersion(Cell cell) =>
         cell.Key is { Kind: CellKind.Schedule } key && key.Subkey == default && IsSchedule(key.Workflow);
 
@@ -20,10 +23,15 @@ internal static class ScheduleVersions
 
     public static bool Exists(WorkflowCells? cells) => CurrentOf(cells) is { } version && !IsDeletion(version);
 
-    /// <summary>When a workflow was submitted, or a schedule last saved or deleted. Collection goes by this time.</summary>
+    /// <summary>
+    /// Returns when a workflow was submitted, or when a schedule was last saved or deleted. Garbage collection uses this time.
+    /// </summary>
     public static HlcTimestamp SavedAt(WorkflowCells cells) => CurrentOf(cells)?.Timestamp ?? cells.Created;
 
-    /// <summary>True for a chunk that only earlier versions use. A newer chunk may belong to a version that is still on its way.</summary>
+    /// <summary>
+    /// Returns true for a chunk that only earlier versions use. A chunk that is newer than the current version is kept, because it may
+    /// belong to a version that hasn't arrived yet.
+    /// </summary>
     public static bool IsObsolete(Cell chunk, Cell? version)
     {
         if (version is null || chunk.Timestamp >= version.Timestamp) return false;

@@ -3,31 +3,38 @@ using Swim.Core.Crdt;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// A set of cells of one bucket, and what its receiver has seen once it holds them. A push names the writes
-/// <see cref="SeqFrom"/> to <see cref="SeqTo"/> of <see cref="Writer"/>: those without a cell of their own here were overwritten by
-/// one that is, or by one in a frame that follows. A repair frame carries the sender's whole context instead. Idempotent; order does not matter.
+/// A batch of cells of one bucket, which is the unit in which cells are replicated and logged. It also tells the receiver which writes it
+/// has seen once it has merged the cells. Merging a frame is idempotent, and the order of frames doesn't matter.
 /// </summary>
-/// <param name="Bucket">Which bucket all cells belong to.</param>
-/// <param name="Writer">Whose writes a push carries; 0 in a repair frame.</param>
-/// <param name="SeqFrom">First write of a push.</param>
-/// <param name="SeqTo">Last write of a push.</param>
-/// <param name="Cells">Ascending by key.</param>
-/// <param name="Context">All that the sender had seen; only in the last repair frame of an exchange.</param>
+/// <remarks>
+/// A push frame covers the writes <see cref="SeqFrom"/> through <see cref="SeqTo"/> of one <see cref="Writer"/>. A write in that range that
+/// has no cell in the frame was overwritten by a later write, in this frame or a following one. A repair frame can have cells of any
+/// writers, and carries the sender's whole causal context instead of a range.
+/// </remarks>
+/// <param name="Bucket">The bucket to which all cells belong.</param>
+/// <param name="Writer">The writer ID of a push, or 0 in a repair frame.</param>
+/// <param name="SeqFrom">The sequence number of a push's first write.</param>
+/// <param name="SeqTo">The sequence number of a push's last write.</param>
+/// <param name="Cells">The cells, sorted by key.</param>
+/// <param name="Context">All writes that the sender had seen. Only the last frame of a repair exchange has a context.</param>
 public sealed record DeltaFrame(int Bucket, ulong Writer, ulong SeqFrom, ulong SeqTo, IReadOnlyList<Cell> Cells, DotContext? Context)
 {
-    /// <summary>Cells in one frame: 512 KiB, or one cell more.</summary>
+    /// <summary>The size at which a frame is full: 512 KiB. The last cell can exceed it.</summary>
     public const int CellsBytesMax = 512 * 1024;
 
-    // What a cell takes beside its payload, about.
+    // The approximate size of a cell without its payload.
     private const int CellBytes = 64;
 
-    /// <summary>What a cell counts for in a frame.</summary>
+    /// <summary>Returns the size that a cell counts toward <see cref="CellsBytesMax"/>.</summary>
     public static int BytesOf(Cell cell) => cell.Payload.Length + CellBytes;
 
-    /// <summary>Cells of a repair exchange, with the context when they are the last.</summary>
+    /// <summary>Creates a repair frame. Pass the context only with the last cells of an exchange.</summary>
     public static DeltaFrame Repair(int bucket, IReadOnlyList<Cell> cells, DotContext? context) => new(bucket, 0, 0, 0, cells, context);
 
-    /// <summary>True when it tells of a write of <paramref name="writerId"/> with the number <paramref name="from"/> or a later one. A push is its writer's own; what repair gives may name anybody's writes.</summary>
+    /// <summary>
+    /// Returns true if the frame mentions a write of <paramref name="writerId"/> whose sequence number is at least <paramref name="from"/>.
+    /// A push mentions only its own writer, whereas a repair frame can mention any writer.
+    /// </summary>
     public bool Names(ulong writerId, ulong from) => Writer == 0
         ? Context?.Highest(writerId) >= from || Cells.Any(cell => cell.Dot.Writer == writerId && cell.Dot.Seq >= from)
         : Writer == writerId && SeqTo >= from;

@@ -7,29 +7,34 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Bytes of a frame, on the wire and in the log:
-/// <c>[version, bucket, writer, seqFrom, seqTo, seqBase, hlcBase, workflows[], nodes[], writers[], cells[], context|nil]</c> with a cell as
-/// <c>[workflow index, kind, subkey, writer index, seq - seqBase, hlc - hlcBase, node index, payload]</c>. Ids stand once per frame, that of a
-/// status' executor too: it is cut out of the payload, and its index follows (<see cref="ExecutorField"/>). Equal frames are written as
+/// Serializes a <see cref="DeltaFrame"/> (a batch of cells) as MessagePack, for both the network and the log. Equal frames always produce
 /// equal bytes.
 /// </summary>
+/// <remarks>
+/// A frame is <c>[version, bucket, writer, seqFrom, seqTo, seqBase, hlcBase, workflows[], nodes[], writers[], cells[], context or nil]</c>.
+/// A cell is <c>[workflow index, kind, subkey, writer index, seq - seqBase, hlc - hlcBase, node index, payload]</c>.
+/// <para>To save space, each ID is stored once in one of the frame's three tables, and cells refer to it by index. That includes the
+/// executor in a task status, which is removed from the payload and replaced by an index in a ninth field (see
+/// <see cref="ExecutorField"/>).</para>
+/// </remarks>
 public static class DeltaFrameCodec
 {
-    /// <summary>The version written; a reader refuses higher ones.</summary>
+    /// <summary>The format version that is written. The reader rejects higher versions.</summary>
     public const byte Version = 2;
 
-    /// <summary>Writes beyond the first gap a frame may claim at once; more is not a frame of ours.</summary>
+    /// <summary>The maximum length of a push's range of writes. No node sends a longer range, so the reader rejects one.</summary>
     public const ulong SeqSpanMax = 1 << 20;
 
     private const int Fields = 12;
     private const int CellFields = 8;
     private const int CellFieldsWithExecutor = 9;
 
-    // A count is a stranger's word: room for no more than this before they are there.
+    // The cell count is untrusted input, so no more than this capacity is allocated before the cells have been read.
     private const int CellsAtFirst = 64;
 
     private const int TableLengthKeptMax = 1_024;
 
+    // The ID tables, which are reused for all frames that have at most `ReusedTablesCellsMax` cells.
     [ThreadStatic]
     private static (List<WorkflowId> Workflows, List<ulong> Nodes, List<ulong> Writers)? _tables;
 
@@ -75,8 +80,8 @@ public static class DeltaFrameCodec
     }
 
     /// <summary>
-    /// Reads a frame. Throws <see cref="MessagePackSerializationException"/> on anything that is not one. Cells are not checked:
-    /// the receiver refuses a bad one alone.
+    /// Reads a frame. Throws <see cref="MessagePackSerializationException"/> if the bytes aren't a frame. The cells' payloads aren't
+    /// validated, so that the receiver can reject a bad cell without losing the others.
     /// </summary>
     public static DeltaFrame Read(ref MessagePackReader reader)
     {
@@ -87,7 +92,7 @@ public static class DeltaFrameCodec
         return new DeltaFrame(head.Bucket, head.Writer, head.SeqFrom, head.SeqTo, cells, context);
     }
 
-    /// <summary>Reads what stands before the cells of a frame.</summary>
+    /// <summary>Reads the fields that precede a frame's cells.</summary>
     internal static Head ReadHead(ref MessagePackReader reader)
     {
         Expect(reader.ReadArrayHeader() == Fields && reader.ReadByte() is > 0 and <= Version);
@@ -105,7 +110,7 @@ public static class DeltaFrameCodec
         return new Head(bucket, writerId, seqFrom, seqTo, seqBase, hlcBase, workflows, nodes, writerIds, reader.ReadArrayHeader());
     }
 
-    /// <summary>Reads the next cell of the frame with that head.</summary>
+    /// <summary>Reads the next cell of the frame that has the given header.</summary>
     internal static Cell ReadCell(ref MessagePackReader reader, in Head head)
     {
         var fields = reader.ReadArrayHeader();
@@ -120,7 +125,7 @@ public static class DeltaFrameCodec
         return new Cell(new CellKey(workflow, kind, subkey), stamp, node, dot, payload);
     }
 
-    // Most subkeys are one small number.
+    // Most subkeys are one small number, which is written without an array.
     private static void WriteSubkey(ref MessagePackWriter writer, Subkey subkey)
     {
         if (subkey is { B: 0, C: 0 })
@@ -159,7 +164,7 @@ public static class DeltaFrameCodec
         return payload!;
     }
 
-    // Each table has its values once and in ascending order. It is valid until the thread writes its next frame.
+    // Builds the ID tables, each sorted and without duplicates. The lists are valid until this thread writes its next frame.
     private static (List<WorkflowId> Workflows, List<ulong> Nodes, List<ulong> Writers) TablesOf(IReadOnlyList<Cell> cells)
     {
         var (workflows, nodes, writers) = cells.Count > TableLengthKeptMax ? ([], [], []) : _tables ??= ([], [], []);
@@ -181,7 +186,7 @@ public static class DeltaFrameCodec
         return (workflows, nodes, writers);
     }
 
-    // Writer and executor come in turn.
+    // Skips most duplicates before sorting. It checks the last two values, because the writing node and the executor alternate.
     private static void Note<T>(List<T> values, T value) where T : IComparable<T>
     {
         if (values.Count > 0 && values[^1].CompareTo(value) == 0) return;
@@ -206,7 +211,7 @@ public static class DeltaFrameCodec
         return workflows;
     }
 
-    // The reader refuses a count for which there are not as many bytes.
+    // The allocation is bounded, because `MessagePackReader` rejects an array length that exceeds the remaining bytes.
     private static ulong[] ReadNumbers(ref MessagePackReader reader)
     {
         var numbers = new ulong[reader.ReadArrayHeader()];
@@ -229,7 +234,7 @@ public static class DeltaFrameCodec
         if (!condition) throw new MessagePackSerializationException("This is not a frame.");
     }
 
-    /// <summary>The fields of a frame before its cells, and how many <paramref name="Cells"/> follow.</summary>
+    /// <summary>The fields that precede a frame's cells, and the number of cells that follow.</summary>
     internal readonly record struct Head(
         int Bucket, ulong Writer, ulong SeqFrom, ulong SeqTo, ulong SeqBase, ulong HlcBase, WorkflowId[] Workflows, ulong[] Nodes,
         ulong[] Writers, int Cells);

@@ -3,21 +3,27 @@ using System.Buffers.Binary;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The executor in the payload of a status, half of a claim's bytes: a frame has it in its table of nodes. The payload itself, which is
-/// what is compared and hashed, never lacks it. Cutting and inserting are exact for whatever bytes a payload has.
+/// Removes the executor's node ID from the payload of a task status when a frame is serialized, and puts it back when the frame is read.
+/// The ID is half of a typical claim's bytes, so a frame stores it once in its table of nodes. The round trip is exact for any payload,
+/// which matters because cells are compared and hashed with their complete payloads.
 /// </summary>
 internal static class ExecutorField
 {
+    // MessagePack type codes: the smallest and largest one-byte array headers that can hold an executor, and the range of unsigned
+    // integers.
     private const byte FourFields = 0x94;
     private const byte LastFixArray = 0x9F;
     private const byte UInt8 = 0xCC;
     private const byte UInt64 = 0xCF;
     private const int Bytes = 1 + sizeof(ulong);
 
-    // Generation, state, attempt.
+    // The generation, the state and the attempt precede the executor.
     private const int FieldsBefore = 3;
 
-    /// <summary>Where in the payload an id of 9 bytes stands as the executor; false in a payload of another kind or form, which travels whole.</summary>
+    /// <summary>
+    /// Finds the offset of an executor that is encoded in 9 bytes. Returns false for a payload of any other kind or form, which is then
+    /// serialized unchanged.
+    /// </summary>
     public static bool TryFind(Cell cell, out int place, out ulong executor)
     {
         (place, executor) = (0, 0);
@@ -29,10 +35,10 @@ internal static class ExecutorField
         return true;
     }
 
-    /// <summary>The payload's bytes before the executor at <paramref name="place"/>, and those behind it.</summary>
+    /// <summary>Returns the parts of the payload before and after the executor at <paramref name="place"/>.</summary>
     public static (ReadOnlyMemory<byte> Head, ReadOnlyMemory<byte> Tail) Cut(Cell cell, int place) => (cell.Payload[..place], cell.Payload[(place + Bytes)..]);
 
-    /// <summary>The payload that was cut; null where <paramref name="cut"/> is none.</summary>
+    /// <summary>Restores the original payload. Returns null if <paramref name="cut"/> isn't the remainder of a status.</summary>
     public static byte[]? Insert(ReadOnlySpan<byte> cut, ulong executor)
     {
         var place = PlaceIn(cut);
@@ -45,7 +51,7 @@ internal static class ExecutorField
         return payload;
     }
 
-    // Behind the array's head and three numbers that are not negative; -1 where these are not there.
+    // Returns the offset after the array header and three unsigned integers, or -1 if the payload doesn't begin that way.
     private static int PlaceIn(ReadOnlySpan<byte> payload)
     {
         if (payload.Length == 0 || payload[0] is < FourFields or > LastFixArray) return -1;
@@ -54,6 +60,8 @@ internal static class ExecutorField
         {
             if (place >= payload.Length) return -1;
             var code = payload[place];
+
+            // A code below 0x80 is itself the value. The codes from `UInt8` to `UInt64` are followed by 1, 2, 4 or 8 bytes.
             if (code >= 0x80 && code is < UInt8 or > UInt64) return -1;
             place += code < 0x80 ? 1 : 1 + (1 << (code - UInt8));
         }

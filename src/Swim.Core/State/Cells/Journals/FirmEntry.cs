@@ -2,7 +2,10 @@ using MessagePack;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>Says that a quorum has confirmed an entry of a journal, and with it all before it.</summary>
+/// <summary>
+/// The payload of a cell that records that a quorum has confirmed an entry of a workflow method's journal. That entry and all entries
+/// before it are then committed, so they are safe to carry out.
+/// </summary>
 internal readonly record struct FirmEntry(EntryRank Rank, ulong Id)
 {
     private const int Fields = 4;

@@ -3,16 +3,22 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>A link in the chain of a journal. Its cell also has a <see cref="StoredDecision"/>, or else opens a term or a retry.</summary>
-/// <param name="Id">It is that of its decision.</param>
-/// <param name="Rank">Numbers begin with 1.</param>
-/// <param name="Previous">The ID of the entry before it, or 0.</param>
-/// <param name="Bytes">The size of its decision, or 0.</param>
+/// <summary>
+/// One entry of the journal from which a workflow method's run is replayed. Each entry links to its predecessor. Its cell also has a body,
+/// which is a <see cref="StoredDecision"/>, a manual retry, or empty for an entry that opens a term.
+/// </summary>
+/// <param name="Id">The entry's ID, which is also the ID of its decision.</param>
+/// <param name="Rank">The term in which the entry was written, and its position in the journal, starting at 1.</param>
+/// <param name="Previous">The ID of the previous entry, or 0.</param>
+/// <param name="Bytes">The size of the body, or 0 if it is empty.</param>
 internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, int Bytes)
 {
     private const int Fields = 4;
 
-    /// <summary>Set where a retry by hand continues the run: the decisions between the entry with this number and this one are void.</summary>
+    /// <summary>
+    /// If a manual retry continues the run, the number of the last entry that the retry keeps. The decisions between that entry and this
+    /// one are void.
+    /// </summary>
     public int? RewindsTo { get; init; }
 
     public bool IsDecision => Bytes > 0 && RewindsTo is null;
@@ -35,10 +41,10 @@ internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, in
         return (new JournalEntry(key.B, rank, previous, body.Length) { RewindsTo = fields > Fields ? reader.ReadIndex() : null }, body);
     }
 
-    /// <summary>Returns the ID of the child that runs one of its calls.</summary>
+    /// <summary>Returns the ID of the child workflow that runs one of the decision's calls.</summary>
     public WorkflowId ChildOf(WorkflowId run, int task, int step) => new(Lineage.PlaceOf(run, task, step), StableHash.Of(Id, (ulong)step));
 
-    /// <summary>Returns the ID of the run that its decision continues as. That run lies in the same bucket.</summary>
+    /// <summary>Returns the ID of the new run that this entry's decision continues as. That run is in the same bucket.</summary>
     public WorkflowId SuccessorOf(WorkflowId run) =>
         new(Buckets.Beside(run.Place, StableHash.Of(run.Place, run.Content, Id)), StableHash.Of(Id, run.Content));
 

@@ -4,12 +4,17 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>A decision, with the canonical definitions of the children that its calls start.</summary>
+/// <summary>
+/// The body of a journal entry that records a decision, which is one resumption of a workflow method. It also holds the canonical
+/// definitions of the child workflows that the decision's calls start.
+/// </summary>
 internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> Documents)
 {
     private const int Fields = 2;
 
-    /// <summary>Reads the decision of an entry. One that no planner can have written counts as a decision in which nothing happens.</summary>
+    /// <summary>
+    /// Reads an entry's decision. A malformed body, which no planner can have written, counts as a decision that does nothing.
+    /// </summary>
     public static StoredDecision Of(WorkflowCells root, JournalEntry entry)
     {
         try

@@ -3,9 +3,9 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>The body of the entry with which a journal answers a manual retry, or records a discarded signal.</summary>
+/// <summary>The body of a journal entry that records a manual retry of a workflow method's run, or a discarded signal.</summary>
 /// <param name="Generation">The generation of the run that the retry has opened.</param>
-/// <param name="Steps">The calls that begin again, each with the generation in which its child had ended.</param>
+/// <param name="Steps">The calls that start again, each with the generation in which its child had finished.</param>
 internal sealed record StoredRetry(int Generation, IReadOnlyList<(int Step, int Generation)> Steps)
 {
     private static readonly WireForm<StoredRetry> Form = new WireForm<StoredRetry>(2, WriteFields, ReadFields)
@@ -18,7 +18,9 @@ internal sealed record StoredRetry(int Generation, IReadOnlyList<(int Step, int 
     /// <summary>The signals that an operator has discarded. Storing any requires language level 5.</summary>
     public IReadOnlyList<(string Name, string Id)> Discarded { get; init; } = [];
 
-    /// <summary>One that no planner can have written answers no retry.</summary>
+    /// <summary>
+    /// Reads an entry's retry. A malformed body, which no planner can have written, counts as an empty retry of generation 0.
+    /// </summary>
     public static StoredRetry Of(WorkflowCells run, JournalEntry entry)
     {
         try

@@ -3,9 +3,12 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>Names a later run of a chain. It is written only after a quorum has that run and the signals that it inherits.</summary>
-/// <param name="Id">The later run.</param>
-/// <param name="Number">Its position in the chain, in which the first run has number 1. The higher number wins a merge.</param>
+/// <summary>
+/// Links a workflow method's run to a later run of its chain, which is the series of runs that have each continued as the next. The link is
+/// written only after a quorum has stored the later run and the signals that it inherits.
+/// </summary>
+/// <param name="Id">The ID of the later run.</param>
+/// <param name="Number">The later run's position in the chain, in which the first run has number 1. The higher number wins a merge.</param>
 /// <param name="SignalsHash">Identifies the signals that the run has inherited. Only the link to the next run needs it.</param>
 internal sealed record SuccessorLink(WorkflowId Id, long Number, ulong SignalsHash = 0)
 {

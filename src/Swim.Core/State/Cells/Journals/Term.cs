@@ -3,7 +3,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>Names the planner that may decide for a run. The highest term counts, and the default is below all.</summary>
+/// <summary>
+/// A Paxos term (ballot) of a workflow method's run, which identifies the planner that may append to the run's journal. Terms are ordered
+/// by round and then by node ID. The highest term wins, and the default value is lower than every real term.
+/// </summary>
 internal readonly record struct Term(long Round, NodeId Planner) : IComparable<Term>
 {
     public const long RoundMax = Packed.CountMax;
@@ -14,7 +17,7 @@ internal readonly record struct Term(long Round, NodeId Planner) : IComparable<T
 
     public static Term Max(Term one, Term other) => one.CompareTo(other) >= 0 ? one : other;
 
-    /// <summary>Reads two fields of the list around it.</summary>
+    /// <summary>Reads a term from the next two fields of the enclosing array.</summary>
     public static Term Read(ref MessagePackReader reader) => new(reader.ReadCount(RoundMax), reader.ReadNode());
 
     public void Write(ref MessagePackWriter writer)
@@ -26,10 +29,10 @@ internal readonly record struct Term(long Round, NodeId Planner) : IComparable<T
     public int CompareTo(Term other) => (Round, Planner.Value).CompareTo((other.Round, other.Planner.Value));
 }
 
-/// <summary>Orders the entries of a journal: by their terms, and then by their numbers. The default stands for an empty journal.</summary>
+/// <summary>Orders the entries of a journal by term, and then by number. The default value stands for an empty journal.</summary>
 internal readonly record struct EntryRank(Term Term, int Number) : IComparable<EntryRank>
 {
-    /// <summary>Reads three fields of the list around it.</summary>
+    /// <summary>Reads a rank from the next three fields of the enclosing array.</summary>
     public static EntryRank Read(ref MessagePackReader reader) => new(Term.Read(ref reader), reader.ReadIndex());
 
     public void Write(ref MessagePackWriter writer)

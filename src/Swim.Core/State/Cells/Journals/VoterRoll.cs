@@ -3,10 +3,18 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>Who may have voted on journals since this node last caught up with them. It is kept in the node's log, and not replicated.</summary>
+/// <summary>
+/// Lists the members that may have voted on workflow method journals since this node last caught up, that is, copied the journals from the
+/// earlier voters. After the ring changes, the list tells the node whose votes it must learn before it votes itself. It is stored in the
+/// node's log, and isn't replicated.
+/// </summary>
 /// <param name="HasCaughtUp">False until the node has caught up in a cluster of several members.</param>
-/// <param name="Members">They are ascending, each with the fewest owners that a bucket had while it was a member.</param>
-/// <param name="Former">Those that had stopped voting for good by then. Any other member that has left may have voted since.</param>
+/// <param name="Members">
+/// The possible voters, sorted by ID. Each has the lowest number of owners that a bucket had while it was a member.
+/// </param>
+/// <param name="Former">
+/// The members that had permanently stopped voting by the last catch-up. Any other member that has left may have voted since.
+/// </param>
 internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int Owners)> Members, IReadOnlyList<NodeId> Former)
 {
     public static readonly VoterRoll Empty = new(false, [], []);

@@ -5,27 +5,37 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The latest cancel of a key. It is stored as a tombstone beside the key's place, so it spreads and expires as tombstones do: it stays
-/// for the grace period, and until every member has heard of it. Design: docs/internals/jobs.md.
+/// Records the latest cancellation of a job key, so that an earlier submission with that key is cancelled even if it arrives late. The
+/// record is stored as a tombstone under an ID derived from the key, so it replicates and expires like any tombstone. It stays for the
+/// grace period, and until every member has received it. See docs/internals/jobs.md.
 /// </summary>
-/// <param name="Call">Calls before this one are cancelled.</param>
-/// <param name="Namespace">The namespace of the key. Places are hashes, and must not let one namespace reach into another.</param>
+/// <param name="Call">The ID of the cancelling call. Submissions with a lower call ID are cancelled.</param>
+/// <param name="Namespace">
+/// The key's namespace. The key is identified only by a hash, and a collision must not affect another namespace.
+/// </param>
 internal sealed record CancelMark(CallId Call, string Namespace)
 {
+    // The second half of every record's workflow ID, which is "key_mark" in ASCII.
     private const ulong Content = 0x6B65_795F_6D61_726B;
 
-    /// <summary>When it was written.</summary>
+    /// <summary>When the record was written.</summary>
     public HlcTimestamp Timestamp { get; private init; }
 
+    /// <summary>
+    /// Returns the ID of a key's record. It differs from the key's placement hash in the lowest bit, so it is in the same bucket.
+    /// </summary>
     public static WorkflowId IdOf(ulong keyPlace) => new(keyPlace ^ 1, Content);
 
-    /// <summary>Returns the place of the key if the ID is that of a mark, and null otherwise.</summary>
+    /// <summary>Returns the key's placement hash if the ID belongs to a cancellation record, and null otherwise.</summary>
     public static ulong? KeyPlaceOf(WorkflowId id) => id.Content == Content ? id.Place ^ 1 : null;
 
-    /// <summary>True for a tombstone that holds a mark or a <see cref="KeyRecord"/>.</summary>
+    /// <summary>Returns true if the tombstone holds a cancellation record or a <see cref="KeyRecord"/>.</summary>
     public static bool IsIn(Cell tombstone) => tombstone.Key.Workflow.Content == Content;
 
-    /// <summary>True for a tombstone that holds a mark. It is never sealed, because a planner must see it without a read.</summary>
+    /// <summary>
+    /// Returns true if the tombstone holds a cancellation record. Such a record is never archived, because a planner must see it without
+    /// reading the disk.
+    /// </summary>
     public static bool StaysInMemory(Cell tombstone) => IsIn(tombstone) && CellPayloads.Tombstone(tombstone).Outcome != KeyRecord.Outcome;
 
     public static CancelMark? Find(Bucket bucket, ulong keyPlace) =>

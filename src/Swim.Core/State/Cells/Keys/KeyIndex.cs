@@ -3,8 +3,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The workflows of one bucket that have a reusable key and may be open, by the places of their keys. Every change of such a workflow
-/// adds it, and whoever finds that it has ended removes it. So a lookup costs the same however often the key was used.
+/// Indexes a bucket's possibly unfinished workflows that have a reusable job key, by the placement hash of that key. Every change to such a
+/// workflow adds it, and code that finds it finished removes it. A lookup therefore costs the same however often the key has been used.
 /// </summary>
 internal sealed class KeyIndex
 {
@@ -12,11 +12,11 @@ internal sealed class KeyIndex
 
     public bool Has(ulong keyPlace) => _byKey.ContainsKey(keyPlace);
 
-    /// <summary>True if no other workflow in memory can have its key.</summary>
+    /// <summary>Returns true if no other workflow in memory can have this workflow's key.</summary>
     public bool HasOnly(WorkflowCells cells) => _byKey.GetValueOrDefault(cells.KeyPlace) is { Count: 1 } ids && ids.Min == cells.Id
         && cells.Home!.WorkflowsAt(cells.KeyPlace).Count == 0;
 
-    /// <summary>Returns a copy, in ascending order.</summary>
+    /// <summary>Returns a copy of the IDs with this key, in ascending order.</summary>
     public List<WorkflowId> Of(ulong keyPlace) => _byKey.TryGetValue(keyPlace, out var ids) ? [.. ids] : [];
 
     public void Add(ulong keyPlace, WorkflowId id)

@@ -4,25 +4,29 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Identifies the record of a key's latest <see cref="KeyPolicy.Replace"/> call, or of its latest cancellation. A record outlives the
-/// key's finished jobs, and moves to the history files as they do.
+/// Identifies the stored record of a job key's latest <see cref="KeyPolicy.Replace"/> call, or of its latest cancellation. A bulk retry
+/// uses these records to tell whether a failed job is outdated. A record outlives the key's finished jobs, and is archived to history files
+/// as they are.
 /// </summary>
 /// <remarks>
-/// It is stored as the <see cref="CancelMark"/> of an unused place in the key's bucket. A node of release 0.5 therefore
-/// merges, replicates and expires it correctly without knowing its meaning. Design: docs/internals/jobs.md.
+/// The record is stored as the <see cref="CancelMark"/> of an unused placement hash in the key's bucket, called its shadow place. A node of
+/// release 0.5 therefore merges, replicates and expires it correctly without knowing its meaning. See docs/internals/jobs.md.
 /// </remarks>
 internal readonly record struct KeyRecord(string Namespace, ulong ShadowPlace)
 {
-    /// <summary>The outcome in a record's tombstone, which distinguishes it from a real cancellation mark.</summary>
+    /// <summary>The outcome in the record's tombstone, which distinguishes it from a real cancellation record.</summary>
     public const WorkflowState Outcome = WorkflowState.Succeeded;
 
-    /// <summary>The place that must be loaded before the record is read or written.</summary>
+    /// <summary>
+    /// The placement hash (first half of the ID) that must be loaded from the archive before the record is read or written.
+    /// </summary>
     public ulong Place => CancelMark.IdOf(ShadowPlace).Place;
 
     public static KeyRecord OfReplacement(string @namespace, ulong keyPlace) => new(@namespace, ShadowOf(keyPlace, 1));
 
     public static KeyRecord OfCancellation(string @namespace, ulong keyPlace) => new(@namespace, ShadowOf(keyPlace, 2));
 
-    // The index of the history files has only the high bits of a place. Next to its key, a record would be read with every lookup.
+    // The archive index has only the high bits of a placement hash. If the record's hash were close to its key's, every lookup of the key
+    // would read the record from disk.
     private static ulong ShadowOf(ulong keyPlace, ulong kind) => Buckets.Beside(keyPlace, StableHash.Of(keyPlace, kind));
 }

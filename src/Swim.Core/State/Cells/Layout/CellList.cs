@@ -5,51 +5,63 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The cells of one workflow in the order of kind and subkey: sorted runs of at most <see cref="RunCellsMax"/>, one run for nearly every
-/// workflow. Finding takes the steps of two binary searches; putting one in moves at most one run, and once in some hundred cells
-/// the list of runs. The cells themselves stand in the pages of their bucket: whoever asks for one is given a new
-/// <see cref="Cell"/>, unless the list is among the <see cref="DecodedCells"/>.
+/// Stores the cells of one workflow, sorted by kind and subkey. The cells themselves are rows in the bucket's <c>CellPages</c>, and this
+/// list holds only their row numbers. Reading a cell creates a new <see cref="Cell"/> object, unless the list is registered with
+/// <see cref="DecodedCells"/>.
 /// </summary>
+/// <remarks>
+/// The row numbers are split into sorted segments of at most <see cref="RunCellsMax"/>, and nearly every workflow has only one segment. A
+/// lookup takes two binary searches. An insertion shifts at most one segment and, about once in a hundred cells, the array of segments.
+/// </remarks>
 internal sealed class CellList(WorkflowId workflow, CellPages pages)
 {
-    /// <summary>Most cells of one run.</summary>
+    /// <summary>The maximum number of cells in one segment.</summary>
     public const int RunCellsMax = 128;
 
     private const int FirstRows = 4;
-    // Whoever copies a workflow makes its payloads whole again, so one of many cells must be counted at that size.
+    // Copying a workflow expands its payloads again. So templates may save only this much, and a workflow with many cells is accounted at
+    // nearly its full size.
     private const int SharedBytesMax = 8 * 1_024;
 
     private CellPages _pages = pages;
     private Run _only = new() { Rows = [] };
 
-    // It is null until there are two runs, and then has them all.
+    // Null until there are two segments. It then holds all of them, and `_onlySegment` is unused.
     private Run[]? _many;
     private int _runCount = 1;
 
-    // A bit for each kind that was ever put. Some kinds share one.
+    // A bit for each kind that has ever been stored. Some kinds share a bit.
     private ulong _kinds;
 
-    // In the order of the one run; null where a cell was not asked for yet.
+    // The cached cell objects, in the order of the only segment. An element is null until that cell is read, and the list is null while
+    // caching is off.
     private List<Cell?>? _decoded;
 
-    /// <summary>All cells, ascending. It must not change meanwhile.</summary>
+    /// <summary>All cells in ascending order. The list must not change during the enumeration.</summary>
     public IEnumerable<Cell> All => From(new CellSpot(0, 0, false));
 
     public WorkflowId Workflow => workflow;
 
-    /// <summary>The memory that its payloads save by templates.</summary>
+    /// <summary>The memory that the list saves by storing payloads as differences from templates.</summary>
     public int SharedBytes { get; private set; }
 
     private Span<Run> Runs => _many is null ? new Span<Run>(ref _only) : _many;
 
-    /// <summary>Returns the stamp of the only cell of that kind without decoding it, or null.</summary>
+    /// <summary>
+    /// Returns the timestamp of the cell with that kind and an empty subkey, without decoding the cell. Returns null if there is none.
+    /// </summary>
     public HlcTimestamp? TimestampOf(CellKind kind) =>
         Locate(kind, default) is { IsFound: true } spot ? _pages[Runs[spot.Run].Rows[spot.Index]].Timestamp : null;
 
-    /// <summary>False where it has no cell of that kind. Most workflows have few kinds, and are asked for many.</summary>
+    /// <summary>
+    /// Returns false if the list certainly has no cell of that kind. This avoids most searches, because a workflow has few kinds and is
+    /// asked for many.
+    /// </summary>
     public bool MayHave(CellKind kind) => (_kinds & BitOf(kind)) != 0;
 
-    /// <summary>Keeps each cell that is put or asked for. False where it does so already, or is too long for it.</summary>
+    /// <summary>
+    /// Starts caching each cell that is stored or read. Returns false if the list is already caching, or has more than one segment.
+    /// </summary>
     public bool TryKeepDecoded()
     {
         if (_decoded is not null || _runCount > 1) return false;
@@ -60,12 +72,15 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
 
     public void DropDecoded() => _decoded = null;
 
-    /// <summary>Where the cell of that kind and subkey is, or would be; valid until the list changes.</summary>
+    /// <summary>
+    /// Returns the position at which the cell with that kind and subkey is, or would be inserted. The position is valid until the list
+    /// changes.
+    /// </summary>
     public CellSpot Locate(CellKind kind, Subkey subkey)
     {
         var run = RunOf(kind, subkey);
         var rows = Runs[run].Rows.AsSpan(0, Runs[run].Count);
-        // Frames bring them in their order.
+        // A fast path for appending, because frames deliver cells in ascending order.
         if (rows.Length > 0 && _pages[rows[^1]].CompareTo(kind, subkey) < 0) return new CellSpot(run, rows.Length, false);
         var (from, to) = (0, rows.Length);
         while (from < to)
@@ -80,7 +95,9 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         return new CellSpot(run, from, false);
     }
 
-    /// <summary>True if two cells of that kind have the same first number in their subkeys. It decodes none.</summary>
+    /// <summary>
+    /// Returns true if two cells of that kind have the same task, which is the first number of the subkey. No cell is decoded.
+    /// </summary>
     public bool HasTwoOfOneTask(CellKind kind, ulong firstTask = 0, ulong lastTask = ulong.MaxValue)
     {
         var (spot, last) = (Locate(kind, new Subkey(firstTask)), (ulong?)null);
@@ -97,24 +114,24 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         return false;
     }
 
-    /// <summary>The cell there, or null where none is.</summary>
+    /// <summary>Returns the cell at the position, or null if the position is only an insertion point.</summary>
     public Cell? At(CellSpot spot) => spot.IsFound ? CellAt(spot.Run, spot.Index) : null;
 
-    /// <summary>The cell before that place, or null where it is the first.</summary>
+    /// <summary>Returns the cell before the position, or null at the start of the list.</summary>
     public Cell? Before(CellSpot spot)
     {
         if (spot.Index > 0) return CellAt(spot.Run, spot.Index - 1);
         return spot.Run > 0 ? CellAt(spot.Run - 1, Runs[spot.Run - 1].Count - 1) : null;
     }
 
-    /// <summary>The cell at that place or the next after it; null at the end.</summary>
+    /// <summary>Returns the first cell at or after the position, or null at the end of the list.</summary>
     public Cell? Next(CellSpot spot)
     {
         if (spot.Index < Runs[spot.Run].Count) return CellAt(spot.Run, spot.Index);
         return spot.Run + 1 < _runCount ? CellAt(spot.Run + 1, 0) : null;
     }
 
-    /// <summary>The cell there, if any, and all after it, ascending.</summary>
+    /// <summary>Returns the cells from the position on, in ascending order.</summary>
     public IEnumerable<Cell> From(CellSpot spot)
     {
         for (var (run, index) = (spot.Run, spot.Index); run < _runCount; (run, index) = (run + 1, 0))
@@ -123,7 +140,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         }
     }
 
-    /// <summary>Puts a cell where <see cref="Locate"/> said, in the place of the one that is there.</summary>
+    /// <summary>Stores a cell at the position that <see cref="Locate"/> returned, replacing any cell that is there.</summary>
     public void Put(CellSpot spot, Cell cell, bool mayShare = true)
     {
         if (spot.IsFound) FreeRow(spot);
@@ -137,7 +154,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         else PutIntoFull(spot, row);
     }
 
-    /// <summary>Takes out the cell there.</summary>
+    /// <summary>Removes the cell at the position.</summary>
     public void Remove(CellSpot spot)
     {
         FreeRow(spot);
@@ -160,7 +177,9 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         _pages = pages;
     }
 
-    /// <summary>Gives its rows to others. It can still be read, but not changed.</summary>
+    /// <summary>
+    /// Moves the cells to private pages, so that the bucket can reuse their rows. The list can then still be read, but not changed.
+    /// </summary>
     public void Detach()
     {
         var rows = 0;
@@ -175,14 +194,15 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         _pages.Remove(row);
     }
 
-    // Kinds below 128 share 40 of the bits, and the others 24.
+    // Kinds below 128 (registers and statuses) share 40 of the bits, and the others (set elements) share 24.
     private static ulong BitOf(CellKind kind) => 1UL << (int)((uint)kind < 128 ? (uint)kind % 40 : 40 + ((uint)kind % 24));
 
     private Cell CellAt(int run, int index) => _decoded is null ? Decode(run, index) : _decoded[index] ??= Decode(run, index);
 
     private Cell Decode(int run, int index) => _pages.CellAt(Runs[run].Rows[index], workflow);
 
-    // What comes in order fills its runs; what does not halves them.
+    // Splits a full segment. Appending to the list starts a new segment, so cells that arrive in order fill their segments. Any other
+    // insertion splits the segment in half.
     private void PutIntoFull(CellSpot spot, int row)
     {
         DropDecoded();
@@ -202,7 +222,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         _runCount++;
     }
 
-    // The last run that does not begin behind the key; the first where all do.
+    // Returns the last segment whose first cell isn't greater than the key, or the first segment if there is none.
     private int RunOf(CellKind kind, Subkey subkey)
     {
         var (from, to) = (1, _runCount);
@@ -216,7 +236,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         return from - 1;
     }
 
-    // Rows of the pages, in the order of what stands there.
+    // Row numbers in `CellPages`, sorted by the keys of their cells.
     private struct Run
     {
         public int[] Rows;
@@ -245,8 +265,8 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     }
 }
 
-/// <summary>A place in a <see cref="CellList"/>.</summary>
-/// <param name="Run">Which run.</param>
-/// <param name="Index">Where in it.</param>
-/// <param name="IsFound">False where the cell is not there but would be put.</param>
+/// <summary>A position in a <see cref="CellList"/>.</summary>
+/// <param name="Run">The index of the segment.</param>
+/// <param name="Index">The index within that segment.</param>
+/// <param name="IsFound">True if the cell exists, and false if this is the position at which it would be inserted.</param>
 internal readonly record struct CellSpot(int Run, int Index, bool IsFound);

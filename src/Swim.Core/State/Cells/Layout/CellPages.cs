@@ -3,35 +3,41 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Where a bucket keeps its cells: as values, in pages that the collector neither copies nor looks into. What arrives stays for days, and copying it out of
-/// the young generations took most of the time in which a node stood still (docs/internals/state.md).
+/// Stores a bucket's cells as <c>CellRow</c> structs in pinned pages, which the garbage collector neither copies nor scans. Cells live for
+/// days, and as ordinary objects, promoting them out of the young generations caused most of a node's pause time. A cell is addressed by
+/// its row number. See docs/internals/state.md.
 /// </summary>
 internal sealed class CellPages(PageSource source)
 {
-    // A checkpoint or backup makes the payloads of a bucket whole again, all at once. So a crowded one shares no more of them.
+    // A checkpoint or backup expands all of a bucket's payloads at once. So rows beyond this number don't use templates.
     private const int SharingRowsMax = 2_048;
 
     private readonly List<CellPage> _pages = [];
     private readonly Stack<int> _free = [];
 
-    // These are the bytes that are too long for their rows, by slot.
+    // The payloads that are too long for their rows. Such a row stores its index in this list.
     private readonly List<byte[]?> _longBytes = [];
     private Stack<int>? _freeSlots;
+
+    // The number of rows that have ever been handed out, including those that are free again.
     private int _rows;
 
-    /// <summary>How many rows there are, free ones among them.</summary>
+    /// <summary>The number of allocated rows, including free ones.</summary>
     public int RowCount => _pages.Count * CellPage.Rows;
 
-    /// <summary>True when most rows are free: what is left belongs into other pages.</summary>
+    /// <summary>True if most rows are free, so the remaining cells should be compacted into new pages.</summary>
     public bool IsSparse => _rows > CellPage.Rows && _free.Count > _rows / 2;
 
-    /// <summary>What stands in a row.</summary>
+    /// <summary>Gets a row by its number.</summary>
     public ref readonly CellRow this[int row] => ref At(row);
 
-    /// <summary>The cell of a row.</summary>
+    /// <summary>Creates a cell object from a row.</summary>
     public Cell CellAt(int row, WorkflowId workflow) => this[row].ToCell(workflow, PayloadOf(in this[row]));
 
-    /// <summary>Puts a cell into a free row and gives that. With <paramref name="mayShare"/>, its payload may refer to a template.</summary>
+    /// <summary>
+    /// Stores a cell in a free row, and returns the row's number. If <paramref name="mayShare"/> is true, the payload may be stored as a
+    /// difference from a template.
+    /// </summary>
     public int Add(Cell cell, bool mayShare = false)
     {
         var row = TakeRow();
@@ -43,7 +49,7 @@ internal sealed class CellPages(PageSource source)
         return row;
     }
 
-    /// <summary>Moves a row to pages with the same templates, and gives its number there.</summary>
+    /// <summary>Moves a row to other pages that use the same templates, and returns its new number.</summary>
     public int MoveTo(CellPages other, int row)
     {
         var moved = other.TakeRow();
@@ -53,7 +59,7 @@ internal sealed class CellPages(PageSource source)
         return moved;
     }
 
-    /// <summary>The memory that a row saves by its template.</summary>
+    /// <summary>Returns the memory that a row saves by using a template.</summary>
     public int SharedBytesOf(int row)
     {
         if (this[row].Template == 0) return 0;
@@ -73,13 +79,16 @@ internal sealed class CellPages(PageSource source)
         _free.Push(row);
     }
 
-    /// <summary>Other pages from the same source, to move to.</summary>
+    /// <summary>Creates empty pages that allocate from the same pool.</summary>
     public CellPages Another() => new(source);
 
-    /// <summary>Pages for exactly so many rows, which go with their last reader.</summary>
+    /// <summary>
+    /// Creates empty pages for exactly this many rows, outside the pool. The garbage collector frees them when they are no longer
+    /// referenced.
+    /// </summary>
     public CellPages Detached(int rows) => new(source.Detached(rows));
 
-    /// <summary>Gives all pages back; nothing of them may be read after that.</summary>
+    /// <summary>Returns all pages to the pool. No row may be read afterward.</summary>
     public void Release()
     {
         foreach (var page in _pages) source.Return(page);

@@ -8,12 +8,12 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// A cell as a value, without its workflow, and with its payload where that is short, as nearly all are. It has no references: the collector does not look
-/// into arrays of it.
+/// The in-memory form of a cell, as a struct without the workflow ID. It holds the payload inline if that is short, as nearly all are. It
+/// contains no references, so the garbage collector doesn't scan arrays of rows.
 /// </summary>
 internal struct CellRow
 {
-    /// <summary>Longest payload that stands in the row.</summary>
+    /// <summary>The maximum length of an inline payload.</summary>
     public const int PayloadBytesMax = 45;
 
     private const byte LongMark = byte.MaxValue;
@@ -25,6 +25,8 @@ internal struct CellRow
     private CellKind _kind;
     private byte _length;
     private byte _template;
+
+    // Holds either the inline bytes, or the cell's value hash followed by `Slot`.
     private ShortPayload _payload;
 
     public readonly CellKind Kind => _kind;
@@ -33,24 +35,29 @@ internal struct CellRow
 
     public readonly HlcTimestamp Timestamp => _stamp;
 
-    /// <summary>Unless this is 0, the bytes are a <see cref="PayloadDelta"/> from the template with this number.</summary>
+    /// <summary>
+    /// The number of the template from which the bytes are a <see cref="PayloadDelta"/>, or 0 if they are the payload itself.
+    /// </summary>
     public readonly byte Template => _template;
 
-    /// <summary>True if the bytes are kept beside the row.</summary>
+    /// <summary>True if the bytes are stored outside the row.</summary>
     public readonly bool IsLong => _length == LongMark;
 
-    /// <summary>The bytes of a row that is not long.</summary>
+    /// <summary>The inline bytes. Valid only if the row isn't long.</summary>
     [UnscopedRef]
     public readonly ReadOnlySpan<byte> Bytes => _payload[.._length];
 
-    /// <summary>Where the bytes of a long row are kept.</summary>
+    /// <summary>The index under which <c>CellPages</c> stores the bytes of a long row.</summary>
     public int Slot
     {
         readonly get => MemoryMarshal.Read<int>(_payload[sizeof(ulong)..]);
         set => MemoryMarshal.Write(_payload[sizeof(ulong)..], value);
     }
 
-    /// <summary>Takes over the value of a cell. In the place of bytes that are too long it keeps the cell's hash.</summary>
+    /// <summary>
+    /// Copies a cell into the row. If the bytes are too long, the row caches the cell's hash in their place, and the caller stores the
+    /// bytes.
+    /// </summary>
     public void Set(Cell cell, ReadOnlySpan<byte> bytes, byte template)
     {
         (_subkey, _stamp, _node, _dot, _kind) = (cell.Key.Subkey, cell.Timestamp, cell.Node, cell.Dot, cell.Key.Kind);

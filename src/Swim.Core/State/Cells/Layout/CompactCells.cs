@@ -4,31 +4,39 @@ using MessagePack;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// A list of cells that takes little memory beside the bucket that has them or will get them. A run of small cells is kept as the bytes of
-/// a frame, and a run of large ones as cells, which share their payloads with the bucket. It is meant to be read in order, on any thread.
+/// An append-only list of cells that needs little memory in addition to their bucket. Checkpoints, backups and archiving use it to hold
+/// many cells at once. It is meant to be read in order, and any thread can read it.
 /// </summary>
+/// <remarks>
+/// The cells are grouped into segments. A segment of small cells is stored as a serialized frame, which is smaller than the objects. A
+/// segment of large cells is stored as objects, which share their payloads with the bucket.
+/// </remarks>
 internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
 {
     private const int RunLength = 256;
 
-    // A cell as an object takes about as much memory as a payload of this size.
+    // A cell object uses about as much memory as a payload of this size.
     private const int SmallPayloadBytes = 192;
 
-    // What a frame has for a cell beside its payload, about.
+    // The approximate size of a serialized cell without its payload.
     private const int CellBytes = 24;
 
     private readonly List<Run> _runs = new(1);
+
+    // The last segment while cells are still being added to it.
     private List<Cell>? _open;
+
+    // Caches the serialized segment that was read last.
     private Decoded? _decoded;
 
     public int Bucket => bucket;
 
     public int Count { get; private set; }
 
-    /// <summary>About the size of their frame. It is complete once the list is closed.</summary>
+    /// <summary>The approximate serialized size of the cells. It covers all cells only after the list is closed.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The frame of all cells, where they are kept as one; otherwise null.</summary>
+    /// <summary>The serialized frame of all cells if they are stored as a single frame, and otherwise null.</summary>
     public byte[]? Frame => _runs is [var only] && _open is null ? only.Frame : null;
 
     public Cell this[int index] => RunAt(index / RunLength)[index % RunLength];
@@ -48,7 +56,7 @@ internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
         Count++;
     }
 
-    /// <summary>Makes the last cells compact too. Nothing may be added afterwards.</summary>
+    /// <summary>Compacts the last segment. The caller must not add cells afterward.</summary>
     public void Close()
     {
         if (_open is not { } cells) return;

@@ -1,12 +1,13 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The workflows that keep their cells as objects, beside the rows: those that this node has written since the last tick. A planner reads
-/// each status some twenty times, and all other workflows would only take memory for it.
+/// Tracks the workflows that cache their cells as objects in addition to the compact rows. These are the workflows that this node has
+/// written since the last periodic tick. A planner reads each status about 20 times, whereas for other workflows the cache would only waste
+/// memory.
 /// </summary>
 internal sealed class DecodedCells
 {
-    /// <summary>Most workflows that do; each keeps at most <see cref="CellList.RunCellsMax"/> cells.</summary>
+    /// <summary>The maximum number of caching workflows. Each caches at most <see cref="CellList.RunCellsMax"/> cells.</summary>
     public const int WorkflowsMax = 4_096;
 
     private readonly List<CellList> _lists = [];

@@ -2,16 +2,17 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>A part of an array, for <see cref="Rows"/> cells.</summary>
+/// <summary>A slice of a large array (a slab) that has space for <see cref="Rows"/> cells.</summary>
 internal readonly record struct CellPage(CellRow[] Slab, int From)
 {
-    /// <summary>How many cells a page has room for. All have the same, so that one that is given back fits whoever asks next.</summary>
+    /// <summary>The number of cells in a page. All pages have the same size, so any returned page can be reused.</summary>
     public const int Rows = 16;
 }
 
 /// <summary>
-/// Gives pages to the buckets of a node, cut from arrays that grow with what is held. The runtime copies no pinned array, and looks into none of these, which have no
-/// references. It is asked for few: while it goes through the old generation, whoever wants another of that kind has to step back.
+/// Allocates the pages in which a node's buckets store their cells. Pages are cut from pinned arrays (slabs) without references, which the
+/// garbage collector neither copies nor scans. Slabs double in size so that few are allocated, because allocating a pinned array has to
+/// wait while the collector works on the old generation.
 /// </summary>
 internal sealed class PageSource
 {
@@ -27,15 +28,19 @@ internal sealed class PageSource
     private CellRow[] _slab = [];
     private int _used;
     private int _pageCount;
+
+    // The last time at which too many pages were in use to shrink.
     private long _busyAtTicks;
     private bool _isShrinking;
 
     public PayloadTemplates Templates { get => field ??= new(); private init; }
 
-    /// <summary>A source for exactly so many cells that are about to go. Its array is not pinned, and dies young.</summary>
+    /// <summary>
+    /// Creates a pool for exactly this many cells that will soon be garbage. Its array isn't pinned, so it is collected cheaply.
+    /// </summary>
     public PageSource Detached(int rows) => new() { Templates = Templates, _slab = new CellRow[rows] };
 
-    /// <summary>A page; what stands in it has no meaning.</summary>
+    /// <summary>Returns a page, whose content is undefined.</summary>
     public CellPage Take()
     {
         if (_free.TryPop(out var page)) return page;
@@ -50,15 +55,17 @@ internal sealed class PageSource
         return new CellPage(_slab, _used - CellPage.Rows);
     }
 
-    /// <summary>Takes a page back that nobody reads any more.</summary>
+    /// <summary>
+    /// Takes back a page that is no longer read. While the pool shrinks, old pages are discarded so that their slabs can be collected.
+    /// </summary>
     public void Return(CellPage page)
     {
         if (!_isShrinking) _free.Push(page);
     }
 
-    /// <summary>Gives the arrays back to the runtime once most pages have been free for a while, as they are after a burst.</summary>
+    /// <summary>Releases the slabs to the runtime once most pages have been free for a while, as they are after a burst.</summary>
     /// <param name="now">The current time.</param>
-    /// <param name="buckets">All holders of pages. They move their cells to new arrays.</param>
+    /// <param name="buckets">All buckets that hold pages. They move their cells to new slabs.</param>
     public void ShrinkIfIdle(Now now, IEnumerable<Bucket> buckets)
     {
         var inUse = _pageCount - _free.Count;

@@ -3,22 +3,26 @@ using System.Buffers.Binary;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// A payload as its difference from a template. It is a series of steps, each with a byte that counts its literal bytes, those bytes, and
-/// three bytes for the start and length of what is then copied from the template. It never leaves the memory.
+/// Encodes a cell's payload as its difference from a similar payload, called a template, to save memory. The encoding is used only in
+/// memory, never in files or messages.
 /// </summary>
+/// <remarks>
+/// A delta is a sequence of steps. Each step has one byte with the number of literal bytes, those bytes, and three bytes that describe a
+/// range to copy from the template: 12 bits for its start and 12 for its length.
+/// </remarks>
 internal static class PayloadDelta
 {
-    /// <summary>The longest payload and template.</summary>
+    /// <summary>The maximum length of a payload and of a template.</summary>
     public const int LengthMax = 4_095;
 
     private const int MatchMin = 8;
     private const int StepBytes = 4;
     private const int StartBits = 12;
 
-    // Each search reads the whole template, and what follows so many vain ones is the user's own data.
+    // Each failed search scans the whole template. After this many failures, the rest of the payload is probably the user's own data.
     private const int MissesMax = 48;
 
-    /// <summary>Writes the difference and returns its length, or -1 if it does not fit.</summary>
+    /// <summary>Encodes a payload into <paramref name="delta"/>. Returns the length of the delta, or -1 if it doesn't fit.</summary>
     public static int Write(ReadOnlySpan<byte> payload, ReadOnlySpan<byte> template, Span<byte> delta)
     {
         var (written, done, expected) = (0, 0, 0);
@@ -32,6 +36,7 @@ internal static class PayloadDelta
                 continue;
             }
 
+            // Extend the match backward over bytes that the search has skipped.
             for (; at > done && start > 0 && payload[at - 1] == template[start - 1]; start--) at--;
             var length = payload[at..].CommonPrefixLength(template[start..]);
             if (!TryWriteSteps(payload[done..at], start, length, delta, ref written)) return -1;
@@ -43,6 +48,7 @@ internal static class PayloadDelta
         return done == payload.Length || TryWriteSteps(payload[done..], 0, 0, delta, ref written) ? written : -1;
     }
 
+    /// <summary>Reconstructs the payload from a delta and its template.</summary>
     public static byte[] Read(ReadOnlySpan<byte> delta, ReadOnlySpan<byte> template)
     {
         var payload = new byte[LengthOf(delta)];
@@ -57,7 +63,7 @@ internal static class PayloadDelta
         return payload;
     }
 
-    /// <summary>Returns the length of the payload.</summary>
+    /// <summary>Returns the length of the payload that a delta encodes.</summary>
     public static int LengthOf(ReadOnlySpan<byte> delta)
     {
         var length = 0;
@@ -65,6 +71,7 @@ internal static class PayloadDelta
         return length;
     }
 
+    // Searches from the end of the previous match first, because the next match usually follows it.
     private static int Find(ReadOnlySpan<byte> wanted, ReadOnlySpan<byte> template, int expected) =>
         template[expected..].IndexOf(wanted) is >= 0 and var ahead ? expected + ahead : template[..expected].IndexOf(wanted);
 

@@ -1,20 +1,23 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Payloads from which many others differ little: the jobs of a handler repeat its document, errors and stack traces. The first few of
-/// each kind and size that are seen to repeat become templates for the life of the process, so nobody has to count their users. Together
-/// they take about 1 MiB at most.
+/// Chooses the templates against which <c>PayloadDelta</c> compresses cell payloads in memory. The jobs of one handler repeat its document,
+/// errors and stack traces, so their payloads differ very little.
 /// </summary>
+/// <remarks>
+/// For each cell kind and size class, the first few payloads that resemble a payload of another workflow become templates. Templates are
+/// kept for the life of the process, so they need no reference counts. Together they use at most about 1 MiB.
+/// </remarks>
 internal sealed class PayloadTemplates
 {
-    // Each doubling of the length has eight sizes. So a kind has at most 212 templates, and their numbers fit a byte.
+    // Each doubling of the length has eight size classes. So a kind has at most 212 templates, and a template's number fits in a byte.
     private const int SizeBits = 3;
     private const int PerSizeMax = 4;
 
-    // A key and a few arguments take so much, so another template would be no better.
+    // A key and a few arguments take about this much, so no other template would give a smaller delta.
     private const int GoodDeltaBytes = 96;
 
-    // A candidate is compared with so many payloads, since the jobs of several handlers may alternate.
+    // A candidate is compared with this many payloads before it is replaced, because the jobs of several handlers may alternate.
     private const int TrialsMax = 16;
 
     private readonly Dictionary<CellKind, List<byte[]>> _byKind = [];
@@ -22,10 +25,13 @@ internal sealed class PayloadTemplates
     private byte[] _best = new byte[PayloadDelta.LengthMax];
     private byte[] _trial = new byte[PayloadDelta.LengthMax];
 
-    /// <summary>The templates of a kind are numbered from 1.</summary>
+    /// <summary>Gets a template. The templates of each kind are numbered from 1.</summary>
     public byte[] this[CellKind kind, byte number] => _byKind[kind][number - 1];
 
-    /// <summary>Returns the cell's template, or 0 if none saves much. The delta is valid until the next call.</summary>
+    /// <summary>
+    /// Returns the number of the best template for the cell, or 0 if no template saves at least a quarter. The delta is valid until the
+    /// next call. The cell's payload may also become a new template.
+    /// </summary>
     public byte Match(Cell cell, out ReadOnlySpan<byte> delta)
     {
         delta = default;
@@ -45,7 +51,7 @@ internal sealed class PayloadTemplates
             if (length <= GoodDeltaBytes) return best;
         }
 
-        // A payload that is mostly like a template leaves the free places to other handlers.
+        // A payload that already matches a template well doesn't become one, so that the remaining templates are left for other handlers.
         if (size.Numbers.Count == PerSizeMax || length <= payload.Length / 8) return best;
         if (!MatchesCandidate(size, cell, deltaBytesMax: best == 0 ? length : length / 2)) return best;
         if (!_byKind.TryGetValue(key.Kind, out var all)) _byKind[key.Kind] = all = [];
@@ -54,7 +60,8 @@ internal sealed class PayloadTemplates
         return best;
     }
 
-    // Without this test, payloads that only one workflow has could take all places, and a backlog would grow with a restart.
+    // Returns true if the payload resembles a recent payload of another workflow. Without this test, payloads that only one workflow has
+    // could take all templates, and a backlog would need more memory after a restart.
     private bool MatchesCandidate(SizeClass size, Cell cell, int deltaBytesMax)
     {
         if (size is not { TrialsLeft: > 0, Candidate: { } candidate })

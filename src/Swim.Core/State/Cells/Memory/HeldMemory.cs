@@ -6,51 +6,56 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// How much memory the workflows of a node take. It is counted, not measured: the heap also has garbage and an application's objects,
-/// and the simulator must replay the decisions. A test holds the prices to the real heap. Design: docs/internals/state.md.
+/// Keeps a running estimate of the memory that a node's workflows use, from which the node decides when to archive, throttle or reject
+/// work. The constants are estimated sizes in bytes, and a test checks them against the real heap. See docs/internals/state.md.
 /// </summary>
+/// <remarks>
+/// Memory is counted instead of measured, because the heap also contains garbage and the application's objects, and because the simulator
+/// must be able to reproduce every decision.
+/// </remarks>
 internal sealed class HeldMemory
 {
-    /// <summary>A bucket with its context and its partly used page.</summary>
+    /// <summary>A bucket, with its causal context and its partly used page.</summary>
     public const int OfBucket = 2_500;
 
-    /// <summary>A workflow at rest, beside its cells.</summary>
+    /// <summary>An idle workflow, excluding its cells.</summary>
     public const int OfWorkflow = 720;
 
-    /// <summary>The derived state of a workflow that runs, or that somebody looks at.</summary>
+    /// <summary>The derived state of a workflow that is running or being read.</summary>
     public const int OfRun = 1_500;
 
-    /// <summary>Each task of such a workflow, with its place in the planner's queue.</summary>
+    /// <summary>Each task in that derived state, including its entry in the planner's queue.</summary>
     public const int OfTask = 400;
 
-    /// <summary>What is derived and kept for the run of a workflow method, beside its entries, steps and events.</summary>
+    /// <summary>The derived state of a workflow method's run, excluding its journal entries, steps and signals.</summary>
     public const int OfJournal = 2_500;
 
-    /// <summary>The place of a job in the lines of its limits.</summary>
+    /// <summary>A job's entry in the queues of its concurrency and rate limits.</summary>
     public const int OfPassage = 1_900;
 
-    /// <summary>A label that the summary of a waiting job keeps, beside its characters.</summary>
+    /// <summary>A label in the summary of a waiting job, excluding its characters.</summary>
     public const int OfSummaryLabel = 300;
 
     public const int OfJournalEntry = 220;
 
-    /// <summary>A step of such a run, beside its texts.</summary>
+    /// <summary>A step of a workflow method's run, excluding its strings.</summary>
     public const int OfStep = 400;
 
     public const int OfJournalEvent = 250;
 
     public const int OfTombstone = 350;
 
-    /// <summary>The entry of a workflow in the index of reusable keys.</summary>
+    /// <summary>A workflow's entry in the index of reusable keys.</summary>
     public const int OfKeyEntry = 200;
 
-    /// <summary>A page of the index of packs, beside its entries.</summary>
+    /// <summary>A page of the archive index, excluding its entries.</summary>
     public const int OfIndexPage = 72;
 
-    // With the set of its buckets, and without its blocks.
+    // Includes the file's set of buckets, but not its list of blocks.
     private const int OfHistoryFile = 1_200;
 
-    // These are what a definition has beside the one that it shares, without the characters of its labels and keys.
+    // These three measure what a variant (a definition that differs from a shared one only in labels and keys) adds, excluding the
+    // characters of those strings.
     private const int OfVariant = 250;
     private const int OfLabel = 32;
     private const int OfKeyedTask = 330;
@@ -63,23 +68,25 @@ internal sealed class HeldMemory
 
     public long Bytes { get; private set; }
 
-    /// <summary>What templates save. A restart chooses other templates, and may then need this much more.</summary>
+    /// <summary>The memory that payload templates save. A restart chooses other templates, and may then need this much more.</summary>
     public long SharedBytes { get; set; }
 
-    /// <summary>A cell that shares nothing with a template.</summary>
+    /// <summary>Returns the size of a cell that doesn't use a template.</summary>
     public static int Of(Cell cell) => OfRow + OfPayload(cell.Payload.Length);
 
     public static int OfPayload(int length) => length > CellRow.PayloadBytesMax ? OfLongPayload + length : 0;
 
-    /// <summary>A history file's table, and a bit for each pack.</summary>
+    /// <summary>Returns the size of a history file's table of contents, plus one bit for each archive entry.</summary>
     public static int Of(HistoryTable? table) => OfHistoryFile + (table is null ? 0
         : (table.Packs / 8) + (table.FirstPacks.Length * sizeof(int))
             + ((table.BlockEnds.Count + table.Sections.Sum(static section => section.Newest.Count)) * sizeof(long)));
 
-    /// <summary>What the children of a top-level workflow take, and theirs.</summary>
+    /// <summary>Returns the memory that all descendants of a top-level workflow use.</summary>
     public long OfChildren(WorkflowId root) => _ofChildren.GetValueOrDefault(root);
 
-    /// <summary>More is held, or less. <paramref name="root"/> is given for what belongs to a child.</summary>
+    /// <summary>
+    /// Adds to the total, or subtracts a negative value. Pass <paramref name="root"/> if the memory belongs to a child workflow.
+    /// </summary>
     public void Add(long bytes, WorkflowId? root = null)
     {
         Bytes += bytes;
@@ -89,7 +96,9 @@ internal sealed class HeldMemory
         else _ofChildren[id] = sum;
     }
 
-    /// <summary>One more workflow uses a definition. Those of one document share it, and it counts once.</summary>
+    /// <summary>
+    /// Counts one more user of a parsed definition. Workflows with the same document share the definition, so its memory is counted once.
+    /// </summary>
     public void Use(WorkflowDefinition definition, ReadOnlySpan<byte> canonical)
     {
         if (definition.Shared is { } shared) Use(shared, canonical);

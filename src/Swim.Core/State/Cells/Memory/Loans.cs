@@ -1,14 +1,18 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The workflows whose payloads a backup or a checkpoint shares while it writes them out. One that is sealed or deleted meanwhile frees no
-/// memory, so it goes on counting until its last loan has ended.
+/// Tracks the workflows whose payloads a backup or checkpoint still refers to while it writes them. Archiving or deleting such a workflow
+/// frees no memory, so its size stays accounted until its last pin is released.
 /// </summary>
 internal sealed class Loans(Commons commons)
 {
+    // `RetainedBytes` is 0 until the workflow leaves its bucket.
     private readonly Dictionary<WorkflowCells, (int Count, long KeptBytes)> _lent = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Lends the unsealed workflows of a bucket, unless they take less than <paramref name="leastBytes"/> together.</summary>
+    /// <summary>
+    /// Pins and returns a bucket's unarchived workflows. If they use less than <paramref name="leastBytes"/> in total, they aren't worth
+    /// tracking, and the list is empty.
+    /// </summary>
     public List<WorkflowCells> Lend(Bucket bucket, long leastBytes)
     {
         var unsealed = bucket.Workflows.Where(workflow => !bucket.IsLoaded(workflow.Id.Place));
@@ -18,7 +22,7 @@ internal sealed class Loans(Commons commons)
         return loan;
     }
 
-    /// <summary>Ends a loan and empties it.</summary>
+    /// <summary>Unpins the workflows that <c>Pin</c> returned, and clears the list.</summary>
     public void End(List<WorkflowCells> loan)
     {
         foreach (var workflow in loan)
@@ -31,7 +35,7 @@ internal sealed class Loans(Commons commons)
         loan.Clear();
     }
 
-    /// <summary>The workflow is about to leave its bucket.</summary>
+    /// <summary>Takes over the memory accounting of a pinned workflow that is about to leave its bucket.</summary>
     public void OnTaken(WorkflowCells workflow)
     {
         if (!_lent.TryGetValue(workflow, out var lent)) return;

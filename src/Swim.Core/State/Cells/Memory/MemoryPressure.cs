@@ -1,17 +1,18 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// How full a node is. Each level adds to the measures of the lower ones, and no level prevents cancelling, deleting or archiving.
+/// Describes how full a node's memory is. Each level adds its measures to those of the lower levels, and no level prevents cancelling,
+/// deleting or archiving. <c>MemoryShares</c> defines the thresholds.
 /// </summary>
 internal enum MemoryPressure
 {
     None,
-    Low, // Reports its usage to the nodes that write to it.
-    Moderate, // Archives workflows soon after they finish.
-    High, // Archives smaller batches, and repair waits for that.
-    Full, // Evicts caches, and rejects new workflows.
-    Throttled, // Runs one workflow at a time.
-    Severe, // Stores nothing large, except for the workflow that runs.
-    Critical, // Drops that exception, and stops copying new workflows.
-    Exhausted, // Discards even the new workflows that repair has already requested.
+    Low, // The node reports its usage to the nodes that write to it.
+    Moderate, // The node archives workflows soon after they finish.
+    High, // The node archives smaller batches, and repair waits for archiving.
+    Full, // The node evicts caches, and rejects new workflows.
+    Throttled, // The node runs one workflow at a time.
+    Severe, // The node stores no large values, except for the one workflow that runs.
+    Critical, // That exception no longer applies, and the node stops copying new workflows.
+    Exhausted, // The node discards even the new workflows that repair has already requested.
 }

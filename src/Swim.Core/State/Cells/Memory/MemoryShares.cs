@@ -3,23 +3,27 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Cells;
 
-/// <summary>Divides a node's memory into pressure levels and size limits. Design: docs/internals/state.md.</summary>
-/// <param name="Bytes">All that the node may use.</param>
+/// <summary>
+/// Derives a node's pressure thresholds and size limits from the memory that it may use. All values are in bytes. See
+/// docs/internals/state.md.
+/// </summary>
+/// <param name="Bytes">The total memory that the node may use.</param>
 public readonly record struct MemoryShares(long Bytes)
 {
-    /// <summary>More than any machine has.</summary>
+    /// <summary>A limit that is larger than any machine's memory.</summary>
     public const long Unbounded = 1L << 50;
 
-    /// <summary>The error code of whatever needs more than its share.</summary>
+    /// <summary>The error code of an operation that needs more than its share of memory.</summary>
     public const string NotEnough = "NOT_ENOUGH_MEMORY";
 
-    /// <summary>From this size on, arguments, results, requests and answers are counted while they are on their way.</summary>
+    /// <summary>Arguments, results, requests and responses of at least this size are accounted while they are in transit.</summary>
     internal const int LargeValueBytes = 64 * 1024;
 
-    // A value of more than this part of the memory counts for more than its size.
+    // A value that is larger than 1/512 of the memory is weighted as more than its size.
     private const int PartOfPlainWeight = 512;
 
-    // What a stream of large values needs beside what is held, in values: their copies on the way, and room for the garbage collector.
+    // The free memory that a stream of large values needs, as a multiple of one value's size. It covers the copies in transit and headroom
+    // for the garbage collector.
     private const int ValuesOfReserve = 160;
     private const long ReserveMax = 160L << 20;
 
@@ -29,42 +33,50 @@ public readonly record struct MemoryShares(long Bytes)
     /// <summary>Gets the usage at which a node runs one workflow at a time.</summary>
     public long WaitsAt => StartOf(MemoryPressure.Throttled);
 
-    /// <summary>What one workflow may hold with its children.</summary>
+    /// <summary>Gets the memory that one workflow and its children may use.</summary>
     public long OfWorkflow => Bytes / 4;
 
-    /// <summary>What one document may take while it is checked, or the values of one task while they are made.</summary>
+    /// <summary>Gets the memory that validating one document, or computing one task's arguments, may use.</summary>
     public long OfWork => Bytes / 3;
 
-    /// <summary>What templates may save. A node that refuses new work would be at the critical level without them.</summary>
+    /// <summary>
+    /// Gets the most memory that payload templates may save. Without them, a node that starts rejecting new work would be at the critical
+    /// level.
+    /// </summary>
     internal long OfSharing => StartOf(MemoryPressure.Critical) - RefusesAt;
 
-    /// <summary>The workflows that go into one history file.</summary>
+    /// <summary>Gets the memory of the workflows that go into one history file.</summary>
     internal long OfBatch => Bytes / 8;
 
-    /// <summary>What a node that refuses new work still finds worth a history file.</summary>
+    /// <summary>Gets the smallest batch that is worth a history file on a node that is rejecting new work.</summary>
     internal long OfLeastBatch => Bytes / 256;
 
-    /// <summary>Once sealing has freed so much, a checkpoint is due.</summary>
+    /// <summary>Gets how much memory archiving can free before a checkpoint is due.</summary>
     internal long OfCheckpoint => Bytes / 16;
 
-    /// <summary>Once it has freed so much, it waits for that checkpoint.</summary>
+    /// <summary>
+    /// Gets how much memory archiving can free before it waits for that checkpoint. A restart would need that memory again.
+    /// </summary>
     internal long OfReplay => Bytes / 4;
 
-    /// <summary>The growth after which a node reports its usage again, and a throttled one starts no further workflow.</summary>
+    /// <summary>
+    /// Gets the growth after which a node reports its usage again, and after which a throttled node starts no further workflow.
+    /// </summary>
     internal long OfStep => Bytes / 64;
 
-    /// <summary>What one queue or cache may hold.</summary>
+    /// <summary>Gets the memory that one queue or cache may use.</summary>
     public long OfBuffer => Bytes / 32;
 
-    /// <summary>What one reader keeps of the history files.</summary>
+    /// <summary>Gets the size of one reader's cache of history file blocks.</summary>
     public long OfPackCache => Math.Min(Bytes / 128, 8 << 20);
 
-    /// <summary>What stays in memory of the index of history files.</summary>
+    /// <summary>Gets how much of the archive index stays in memory.</summary>
     internal long OfIndex => Bytes / 16;
 
-    // In canonical bytes, which grow ten to fifty times when they are read.
+    // Measured in canonical bytes. A parsed definition is 10 to 50 times as large.
     internal long OfDefinitions => Math.Min(SharedDefinitions.BytesMax, Bytes / 512);
 
+    /// <summary>Returns the usage at which a pressure level begins.</summary>
     internal long StartOf(MemoryPressure level) => level switch
     {
         <= MemoryPressure.High => Bytes / 8 * (int)level,
@@ -82,20 +94,23 @@ public readonly record struct MemoryShares(long Bytes)
         return level;
     }
 
-    /// <summary>A node that holds so much stores no result of that size. It is two thirds, but for large results on a small node.</summary>
+    /// <summary>
+    /// Returns the usage at which a node no longer stores a result of that size. It is two thirds of the memory, or less for a large result
+    /// on a small node.
+    /// </summary>
     public long FailsAt(long resultBytes) => FailsAt(resultBytes, MemoryPressure.Severe);
 
-    /// <summary>The same with another limit in the place of two thirds.</summary>
+    /// <summary>Returns the same usage, with the threshold of <paramref name="limit"/> in place of two thirds.</summary>
     internal long FailsAt(long resultBytes, MemoryPressure limit) =>
         Math.Clamp(Bytes - Math.Min(ValuesOfReserve * resultBytes, ReserveMax), Bytes / 3, StartOf(limit));
 
     /// <summary>
-    /// What a large value takes of <see cref="OfBuffer"/> on its way. That is its size, but more on a small node, which has no room
-    /// for the copies of as many values.
+    /// Returns how much of <see cref="OfBuffer"/> a large value takes while it is in transit. That is its size, or more on a small node,
+    /// which has no space for the copies of as many values.
     /// </summary>
     internal long WeightOf(long valueBytes) =>
         Math.Max(valueBytes, valueBytes * Math.Min(valueBytes, WorkflowLimits.ResultBytesMax) * PartOfPlainWeight / Bytes);
 
-    /// <summary>A size for people, rounded up.</summary>
+    /// <summary>Formats a size for display, rounded up to whole mebibytes.</summary>
     public static string Text(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{(bytes + (1 << 20) - 1) >> 20} MiB");
 }

@@ -4,8 +4,9 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Inputs and results that were parsed lately: many tasks may read the same large one. There are two generations, and what is not read
-/// again goes with the older one. Each holds half of <paramref name="bytesMax"/>, or one value that is larger.
+/// Caches recently parsed inputs and results, because many tasks may read the same large value. The cache has two generations, and a value
+/// that isn't read again is evicted with the older one. Each generation holds half of <paramref name="bytesMax"/>, or a single value that
+/// is larger.
 /// </summary>
 internal sealed class ParsedValues(long bytesMax)
 {
@@ -16,7 +17,9 @@ internal sealed class ParsedValues(long bytesMax)
     private long _recentBytes;
     private long _turnTicks;
 
-    /// <summary>Null where it is not kept. Workflows share nothing, since anybody can make two values with one fingerprint.</summary>
+    /// <summary>
+    /// Returns the cached value, or null. Workflows don't share values, because a user could craft two values with the same fingerprint.
+    /// </summary>
     public DocumentNode? Find(WorkflowId workflow, Blob blob)
     {
         if (_recent.TryGetValue((workflow, blob.Fingerprint), out var kept)) return kept.Value;
@@ -32,7 +35,7 @@ internal sealed class ParsedValues(long bytesMax)
         _recentBytes += bytes;
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Evicts the older generation at regular intervals.</summary>
     public void Tend(Now now)
     {
         if (now.Ticks < _turnTicks) return;

@@ -6,34 +6,37 @@ using Swim.Core.Workflows.Sharing;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Definitions read lately, by their canonical bytes: the workflows of one document share one. Those read first are dropped first; whoever
-/// has one keeps it. Documents that differ only in their labels and a concurrency key are variants of one reading.
+/// Caches parsed workflow definitions by their canonical bytes, so that workflows with the same document share one definition. The oldest
+/// definition is evicted first, and workflows that use it keep their reference. Documents that differ only in their labels and a
+/// concurrency key are variants, which share most of one parsed definition.
 /// </summary>
 internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken, long bytesMax = SharedDefinitions.BytesMax)
 {
     /// <summary>
-    /// Canonical bytes kept at most, beside those of the latest document. What is read from them takes some ten times as much.
+    /// The maximum total of cached canonical bytes, not counting the latest document. The parsed definitions take about ten times as much.
     /// </summary>
     public const int BytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Definitions kept at most. Small documents that all differ would else fill the memory slowly, for no use.</summary>
+    /// <summary>
+    /// The maximum number of cached definitions. Without it, many small and distinct documents would slowly fill the memory for no benefit.
+    /// </summary>
     public const int CountMax = 512;
 
     private const int VariantBytesMax = 32 * 1024;
 
-    /// <summary>The language level that this node understands: definitions above it are held and not read.</summary>
+    /// <summary>The highest language level that this node supports. Definitions above it are stored, but not parsed.</summary>
     public int Level => level;
 
     private readonly Dictionary<ulong, Known> _known = [];
     private readonly Queue<ulong> _order = [];
     private readonly ArrayBufferWriter<byte> _sharedPart = new();
 
-    // Variants are kept apart, because most occur once and would push out what they share.
+    // Variants are cached separately, because most occur only once and would evict the definitions that they share.
     private readonly Dictionary<ulong, Known> _variants = [];
     private long _variantBytes;
     private long _bytes;
 
-    /// <summary>What the bytes say; null where this version cannot read them.</summary>
+    /// <summary>Returns the parsed definition, or null if this version can't parse it.</summary>
     public WorkflowDefinition? Of(ReadOnlyMemory<byte> canonical)
     {
         var hash = StableHash.Of(canonical.Span);
@@ -41,7 +44,7 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken, long b
         return ReadVariant(hash, canonical) ?? Read(hash, canonical);
     }
 
-    // Documents that differ can have one hash.
+    // The bytes are compared, because different documents can have the same hash.
     private WorkflowDefinition? Checked(Known known, ReadOnlySpan<byte> canonical) =>
         known.Canonical.Span.SequenceEqual(canonical) ? known.Definition : WorkflowReader.FromCanonical(canonical, level).Definition;
 
@@ -71,12 +74,12 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken, long b
         while (LacksRoomFor(canonical.Length) && _known.Remove(_order.Dequeue(), out var oldest))
         {
             _bytes -= oldest.Canonical.Length;
-            // They might keep it alive.
+            // A cached variant might keep the evicted definition alive.
             DropVariants();
         }
 
         var definition = WorkflowReader.FromCanonical(canonical.Span, level).Definition;
-        // A few bytes may stand for very many tasks.
+        // A short document can expand to very many tasks. Such a definition isn't cached, because the limit counts only canonical bytes.
         if (definition?.Template is not null && definition.Tasks.Count > canonical.Length) return definition;
         _known[hash] = new Known(canonical, definition);
         _order.Enqueue(hash);

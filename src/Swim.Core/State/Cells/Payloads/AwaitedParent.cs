@@ -4,7 +4,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What a continuation has last seen of the workflow that it waits for. That is its parent, or whatever has superseded the parent.
+/// The payload of a cell that records which workflow a continuation waits for, and the last state that it has seen of that workflow. The
+/// workflow is the continuation's parent, or the one that has superseded the parent.
 /// </summary>
 internal sealed record AwaitedParent(WorkflowId Id, ParentState State)
 {
@@ -22,17 +23,17 @@ internal sealed record AwaitedParent(WorkflowId Id, ParentState State)
     });
 }
 
-/// <summary>Why a continuation has not started.</summary>
+/// <summary>The state of the parent, which explains why a continuation hasn't started.</summary>
 internal enum ParentState : byte
 {
     Open = 0,
 
-    /// <summary>The parent has failed, and may still be retried by hand.</summary>
+    /// <summary>The parent has failed, and can still be retried manually.</summary>
     Failed = 1,
 
     Cancelled = 2,
 
-    /// <summary>The parent has failed and was deleted.</summary>
+    /// <summary>The parent has failed and has been deleted.</summary>
     FailedForGood = 3,
 
     /// <summary>No owner has the parent.</summary>

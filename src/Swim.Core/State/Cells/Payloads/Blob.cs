@@ -6,18 +6,19 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Bytes of any size as a cell tells of them. Few stand in the cell itself; of more the cell has the length and a 128-bit hash, which
-/// name the chunks (<see cref="CellKind.Chunk"/>) that hold them, in the same workflow. Equal bytes have equal chunks, whoever wrote them.
+/// A byte string of any size, as it appears in a cell's payload. A short string is stored inline. For a longer one, the payload has only
+/// the length and a 128-bit hash, which identify the chunk cells (<see cref="CellKind.Chunk"/>) of the same workflow that hold the bytes.
+/// Equal bytes have equal chunks, whichever node wrote them.
 /// </summary>
 public sealed class Blob
 {
-    /// <summary>Up to so many bytes stand in the cell itself.</summary>
+    /// <summary>The maximum length of a blob that is stored inline.</summary>
     public const int InlineBytesMax = 4 * 1024;
 
-    /// <summary>Bytes of a chunk; the last one of a blob may have fewer.</summary>
+    /// <summary>The size of a chunk. A blob's last chunk can be shorter.</summary>
     public const int ChunkBytes = 60 * 1024;
 
-    /// <summary>Largest blob: what a log record and a message between nodes hold.</summary>
+    /// <summary>The maximum length of a blob, which is what fits in a log record and in a message between nodes.</summary>
     public const int BytesMax = WorkflowLimits.DefinitionBytesMax;
 
     private static readonly Blob Empty = new(default, 0, 0);
@@ -27,23 +28,23 @@ public sealed class Blob
 
     private Blob(ReadOnlyMemory<byte> inline, int length, UInt128 hash) => (_inline, Length, _hash) = (inline, length, hash);
 
-    /// <summary>How many bytes there are.</summary>
+    /// <summary>The length in bytes.</summary>
     public int Length { get; }
 
-    /// <summary>How many chunks hold them; 0 where they stand in the cell.</summary>
+    /// <summary>The number of chunks, or 0 if the bytes are stored inline.</summary>
     public int ChunkCount => Length <= InlineBytesMax ? 0 : (Length + ChunkBytes - 1) / ChunkBytes;
 
-    /// <summary>The bytes, where they stand in the cell.</summary>
+    /// <summary>The bytes of an inline blob. The value is empty if the blob has chunks.</summary>
     internal ReadOnlyMemory<byte> Inline => _inline;
 
-    /// <summary>64 bits of the content: equal bytes have equal ones.</summary>
+    /// <summary>A 64-bit hash of the content. Equal bytes have equal fingerprints.</summary>
     public ulong Fingerprint => ChunkCount == 0 ? StableHash.Of(_inline.Span) : (ulong)_hash;
 
-    /// <summary>The <see cref="Fingerprint"/> of bytes of any length.</summary>
+    /// <summary>Returns the <see cref="Fingerprint"/> that a blob with these bytes would have.</summary>
     internal static ulong FingerprintOf(ReadOnlySpan<byte> bytes) =>
         bytes.Length <= InlineBytesMax ? StableHash.Of(bytes) : (ulong)StableHash.Of128(bytes);
 
-    /// <summary>What a cell says of <paramref name="bytes"/>.</summary>
+    /// <summary>Creates the blob for <paramref name="bytes"/>. If it has chunks, the caller must store them.</summary>
     public static Blob Of(ReadOnlyMemory<byte> bytes)
     {
         Invariant.Holds(bytes.Length <= BytesMax, "a blob is no longer than the cap");
@@ -51,15 +52,15 @@ public sealed class Blob
         return bytes.Length <= InlineBytesMax ? new Blob(bytes, bytes.Length, 0) : new Blob(default, bytes.Length, StableHash.Of128(bytes.Span));
     }
 
-    /// <summary>The subkey of a chunk.</summary>
+    /// <summary>Returns the subkey of a chunk's cell.</summary>
     public Subkey KeyOf(int chunk) => new((ulong)(_hash >> 64), (ulong)_hash, (ulong)chunk);
 
-    /// <summary>The bytes of a chunk of <paramref name="bytes"/>, of which this blob is.</summary>
+    /// <summary>Returns one chunk of <paramref name="bytes"/>, which is a blob's whole content.</summary>
     public static ReadOnlyMemory<byte> ChunkOf(ReadOnlyMemory<byte> bytes, int chunk) => bytes.Slice(chunk * ChunkBytes, Math.Min(ChunkBytes, bytes.Length - (chunk * ChunkBytes)));
 
     /// <summary>
-    /// All the bytes; null while a chunk is missing. <paramref name="find"/> gives a chunk's bytes. Chunks that do not make up what the
-    /// hash names count as missing: nothing wrong is ever given.
+    /// Returns the whole content, using <paramref name="find"/> to look up each chunk. Returns null if a chunk is missing. Chunks that
+    /// don't match the hash count as missing, so wrong bytes are never returned.
     /// </summary>
     public ReadOnlyMemory<byte>? Assemble(Func<Subkey, ReadOnlyMemory<byte>?> find)
     {
@@ -76,7 +77,7 @@ public sealed class Blob
         return bytes;
     }
 
-    /// <summary>True when every chunk is there.</summary>
+    /// <summary>Returns true if every chunk is present.</summary>
     public bool IsWhole(Func<Subkey, bool> has)
     {
         for (var chunk = 0; chunk < ChunkCount; chunk++)
@@ -87,7 +88,7 @@ public sealed class Blob
         return true;
     }
 
-    /// <summary>Writes the canonical form: the bytes, or <c>[length, hash, hash]</c>.</summary>
+    /// <summary>Writes the canonical form: the inline bytes, or <c>[length, high half of hash, low half of hash]</c>.</summary>
     public void Write(ref MessagePackWriter writer)
     {
         if (ChunkCount == 0)
@@ -103,7 +104,8 @@ public sealed class Blob
     }
 
     /// <summary>
-    /// Reads what <see cref="Write"/> wrote, and copies its bytes. Throws <see cref="MessagePackSerializationException"/> on anything else.
+    /// Reads the form that <see cref="Write"/> writes, and copies any inline bytes. Throws <see cref="MessagePackSerializationException"/>
+    /// for any other input.
     /// </summary>
     public static Blob Read(ref MessagePackReader reader)
     {
@@ -111,7 +113,7 @@ public sealed class Blob
         return blob.ChunkCount == 0 ? Of(blob._inline.ToArray()) : blob;
     }
 
-    /// <summary>The same without a copy, for the payload of a cell, which never changes.</summary>
+    /// <summary>Reads a blob without copying its inline bytes. Use this method only on a cell's payload, which never changes.</summary>
     internal static Blob ReadShared(ref MessagePackReader reader)
     {
         if (reader.NextMessagePackType != MessagePackType.Array)

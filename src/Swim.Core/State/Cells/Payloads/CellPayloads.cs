@@ -11,62 +11,72 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The value of a definition cell.</summary>
+/// <summary>
+/// The payload of a definition cell, which holds a workflow's submission: its namespace, idempotency key, durability level, canonical
+/// definition and input.
+/// </summary>
 public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack, Blob Definition, Blob Input)
 {
     /// <summary>
-    /// Who votes on claims where the consistency is majority: the home owners at the submission, ascending, for the workflow's whole life.
-    /// Empty where it is any.
+    /// The nodes that vote on the claims of a workflow with <c>majority</c> consistency. They are the home owners at the time of
+    /// submission, sorted by ID, and never change. The list is empty for any other workflow.
     /// </summary>
     public IReadOnlyList<NodeId> Voters { get; init; } = [];
 
-    /// <summary>Null for most workflows, and for every child.</summary>
+    /// <summary>The submission's job options. They are null for most workflows, and for every child.</summary>
     internal JobTerms? Terms { get; init; }
 
-    /// <summary>Most of <see cref="Voters"/>.</summary>
+    /// <summary>The maximum number of <see cref="Voters"/>.</summary>
     public const int VotersMax = 1_024;
 
-    /// <summary>False for a name far longer than any that is accepted. The cells of a child or a scheduled run might not hold it.</summary>
+    /// <summary>
+    /// Returns false for a name that is far longer than any valid one. Such a name might not fit in the cells of a child or a scheduled
+    /// run.
+    /// </summary>
     internal static bool IsPossibleName(string name) => name.Length <= 1_024;
 }
 
-/// <summary>The written phases of a workflow, ascending.</summary>
+/// <summary>The stored phases of a workflow, in ascending order of precedence.</summary>
 public enum WorkflowPhase : byte
 {
     /// <summary>Tasks are claimed as they become ready.</summary>
     Active = 0,
 
-    /// <summary>No new claims; open tasks end as CANCELLED.</summary>
+    /// <summary>No new attempts are assigned, and unfinished tasks finish as CANCELLED.</summary>
     Cancelling = 1,
 
-    /// <summary>An undo has been claimed, or somebody asked for a rollback. It outranks every generation.</summary>
+    /// <summary>
+    /// A compensation has been claimed, or a user has requested a rollback. This phase outranks the phases of every generation.
+    /// </summary>
     RollingBack = 2,
 }
 
-/// <summary>The value of an attempt-end cell: why an attempt ended without a result.</summary>
+/// <summary>The payload of an attempt-end cell, which records why an attempt finished without a result.</summary>
 public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 {
-    /// <summary>The ID of the worker that was lost; empty where none was.</summary>
+    /// <summary>The ID of the worker that was lost, or an empty string if none was.</summary>
     public string Worker { get; init; } = "";
 
-    /// <summary>The milliseconds from the claim of a lost attempt until its loss was noticed; null where that was not recorded.</summary>
+    /// <summary>The milliseconds from a lost attempt's claim until its loss was detected, or null if that wasn't recorded.</summary>
     internal long? RunMs { get; init; }
 
-    /// <summary>True if the handler has only put its work off. Such an attempt is neither lost nor failed.</summary>
+    /// <summary>True if the handler has only postponed its work. Such an attempt is neither lost nor failed.</summary>
     internal bool IsSnooze { get; init; }
 }
 
-/// <summary>The value of a tombstone: when the workflow was submitted and how it had ended.</summary>
+/// <summary>The payload of a tombstone, which records when the deleted workflow was submitted and how it finished.</summary>
 public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 {
-    /// <summary>Set if it stands for the cancel of a key, and not for a workflow.</summary>
+    /// <summary>The cancellation of a job key, if the tombstone stores one instead of a deleted workflow.</summary>
     internal CancelMark? Mark { get; init; }
 }
 
-/// <summary>
-/// Canonical bytes of each kind's value. Readers take what they know of a list and pass over what follows: a later program may have added
-/// to it. The first release does not, so what it reads never grows while one of its nodes is a member (docs/internals/network-and-upgrades.md).
-/// </summary>
+/// <summary>Encodes, decodes and validates the canonical MessagePack payloads of cells.</summary>
+/// <remarks>
+/// A reader takes the array fields that it knows and ignores any that follow, because a later version may have added them. The first
+/// release rejects extra fields, so the payloads that it reads must not grow while one of its nodes is a member. See
+/// docs/internals/network-and-upgrades.md.
+/// </remarks>
 public static class CellPayloads
 {
     private const int SpareBytes = 1_024;
@@ -79,7 +89,7 @@ public static class CellPayloads
     [ThreadStatic]
     private static string? _lastNamespace;
 
-    /// <summary>Bytes of a definition.</summary>
+    /// <summary>Encodes a definition.</summary>
     public static byte[] Encode(DefinitionValue value) => Write(value, static (ref writer, value) =>
     {
         writer.WriteArrayHeader(value.Terms is not null ? FieldsWithTerms : value.Voters.Count == 0 ? 5 : 6);
@@ -94,41 +104,42 @@ public static class CellPayloads
         if (value.Terms is { } terms) JobTerms.Write(ref writer, terms);
     });
 
-    /// <summary>Tells without decoding it whether a definition cell has <see cref="DefinitionValue.Terms"/>.</summary>
+    /// <summary>Returns true if a definition cell has <see cref="DefinitionValue.Terms"/>, without decoding the cell.</summary>
     internal static bool HasTerms(Cell definition) =>
         new MessagePackReader(definition.Payload) is { End: false, NextMessagePackType: MessagePackType.Array } reader
         && reader.ReadArrayHeader() >= FieldsWithTerms;
 
-    /// <summary>Bytes of a plan.</summary>
+    /// <summary>Encodes a plan.</summary>
     public static byte[] Encode(Blob plan) => Write(plan, static (ref writer, plan) => plan.Write(ref writer));
 
-    /// <summary>Bytes of a cell whose key says all.</summary>
+    /// <summary>The payload of a cell whose key holds all of its information.</summary>
     internal static byte[] Empty => Write(static (ref writer) => writer.WriteArrayHeader(0));
 
-    /// <summary>Reads a cell that was checked.</summary>
+    /// <summary>Decodes a validated cell.</summary>
     internal static T Read<T>(Cell cell, Packed.Reading<T> read)
     {
         var reader = new MessagePackReader(cell.Payload);
         return read(ref reader);
     }
 
-    /// <summary>Reads a plan cell that was checked.</summary>
+    /// <summary>Decodes a validated plan cell.</summary>
     public static Blob Plan(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return Blob.ReadShared(ref reader);
     }
 
-    /// <summary>Bytes of a phase within a generation of the workflow.</summary>
+    /// <summary>Encodes a workflow's phase.</summary>
     public static byte[] Encode(WorkflowPhase phase) => Write((ref MessagePackWriter writer) => writer.Write((byte)phase));
 
-    /// <summary>Bytes of a status.</summary>
+    /// <summary>Encodes a task's status.</summary>
     public static byte[] Encode(TaskStatus status) => Write(status, TaskStatusCodec.Write);
 
-    /// <summary>Bytes of an ended attempt.</summary>
+    /// <summary>Encodes the end of an attempt.</summary>
     public static byte[] Encode(AttemptEndValue value) => Write((ref MessagePackWriter writer) =>
     {
-        // A node of the first release would drop the cell for a fifth field. It can be an owner after a partition.
+        // The worker's field is written only if necessary, because a node of the first release would drop a cell with a fifth field. Such a
+        // node can be an owner after a partition.
         var needsWorker = value.IsSnooze || value.RunMs is not null
             || (value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure));
         writer.WriteArrayHeader(value.IsSnooze ? 7 : value.RunMs is not null ? 6 : needsWorker ? 5 : 4);
@@ -142,7 +153,7 @@ public static class CellPayloads
         if (value.IsSnooze) writer.Write(true);
     });
 
-    /// <summary>Bytes of a tombstone: at most 11, unless it is a mark.</summary>
+    /// <summary>Encodes a tombstone. It takes at most 11 bytes, unless it stores the cancellation of a job key.</summary>
     public static byte[] Encode(TombstoneValue value) => Write((ref MessagePackWriter writer) =>
     {
         writer.WriteArrayHeader(value.Mark is null ? 2 : 4);
@@ -153,42 +164,45 @@ public static class CellPayloads
         writer.Write(mark.Namespace);
     });
 
-    /// <summary>Reads a tombstone that was checked.</summary>
+    /// <summary>Decodes a validated tombstone.</summary>
     public static TombstoneValue Tombstone(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadTombstone(cell, ref reader);
     }
 
-    /// <summary>Reads a definition cell that was checked.</summary>
+    /// <summary>Decodes a validated definition cell.</summary>
     public static DefinitionValue Definition(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadDefinition(ref reader);
     }
 
-    /// <summary>Reads a phase cell that was checked.</summary>
+    /// <summary>Decodes a validated phase cell.</summary>
     public static WorkflowPhase Phase(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return (WorkflowPhase)reader.ReadByte();
     }
 
-    /// <summary>Reads an attempt-end cell that was checked.</summary>
+    /// <summary>Decodes a validated attempt-end cell.</summary>
     public static AttemptEndValue AttemptEnd(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadAttemptEnd(ref reader);
     }
 
-    /// <summary>The subkey of an ended attempt.</summary>
+    /// <summary>Returns the subkey of an attempt-end cell.</summary>
     public static Subkey AttemptEndKey(int task, int generation, int attempt, NodeId executor) =>
         new((ulong)task, (ulong)generation << 32 | (uint)attempt, executor.Value);
 
-    /// <summary>The subkey of a result.</summary>
+    /// <summary>Returns the subkey of a result cell.</summary>
     public static Subkey ResultKey(int task, Dot dot) => new((ulong)task, dot.Writer, dot.Seq);
 
-    /// <summary>Cuts <paramref name="text"/> to at most <paramref name="bytes"/> bytes of UTF-8 without splitting a character.</summary>
+    /// <summary>
+    /// Truncates <paramref name="text"/> to at most <paramref name="bytes"/> bytes of UTF-8, including an ellipsis, without splitting a
+    /// character.
+    /// </summary>
     public static string Clip(string text, int bytes)
     {
         if (Encoding.UTF8.GetByteCount(text) <= bytes) return text;
@@ -196,12 +210,16 @@ public static class CellPayloads
         return string.Concat(text.AsSpan(0, end), "…");
     }
 
+    /// <summary>
+    /// Validates a cell by decoding its payload. A malformed payload either returns false or throws one of the exceptions that
+    /// <c>Malformed</c> lists.
+    /// </summary>
     internal static bool IsWellFormed(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         switch (cell.Key.Kind)
         {
-            // A second definition with an old stamp would pass for an earlier use of the key, and part the owners.
+            // A second definition with an old timestamp would look like an earlier use of the key, and make the owners diverge.
             case CellKind.Definition when cell.Key.Subkey != default: return false;
             case CellKind.Definition: ReadDefinition(ref reader); break;
             case CellKind.Phase: if (reader.ReadByte() > (byte)WorkflowPhase.RollingBack) return false; break;
@@ -245,13 +263,14 @@ public static class CellPayloads
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;
             case CellKind.LogPage: LogPage.Read(ref reader); break;
-            default: return true; // an unknown kind is kept and forwarded as it is
+            default: return true; // An unknown kind is stored and forwarded unchanged.
         }
 
         return reader.End || HasLaterFields(cell);
     }
 
-    // Whoever reads it takes the fields that it knows; the cell keeps them all.
+    // Returns true if the payload is one well-formed array, so the unread bytes are fields from a later version. The cell keeps those
+    // fields.
     private static bool HasLaterFields(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
@@ -260,7 +279,7 @@ public static class CellPayloads
         return isList && reader.End;
     }
 
-    // A result is known by its write: the status that names it names the dot.
+    // A status refers to its result by dot, so the result's subkey must contain the cell's own dot.
     private static bool IsResult(Cell cell, ref MessagePackReader reader)
     {
         RunPayloads.ReadResult(ref reader);
@@ -281,7 +300,7 @@ public static class CellPayloads
         };
     }
 
-    // Summaries and counts keep the name, so the workflows of a namespace should share one string.
+    // Summaries and counts keep a reference to the name, so the workflows of a namespace should share one string.
     private static string ReadNamespace(ref MessagePackReader reader)
     {
         var name = reader.ReadString() ?? "";
@@ -335,10 +354,10 @@ public static class CellPayloads
 
     internal static byte[] Write(WriteBody body) => Write(body, static (ref writer, write) => write(ref writer));
 
-    /// <summary>The same without a closure, for what every job writes.</summary>
+    /// <summary>Encodes a value without allocating a closure, for the payloads that every job writes.</summary>
     internal static byte[] Write<T>(T value, WriteValue<T> body)
     {
-        // A body may write another payload meanwhile, and then that gets a buffer of its own.
+        // The reusable buffer is taken out while it is in use, because the callback may encode another payload.
         var buffer = _spare ?? new ArrayBufferWriter<byte>(SpareBytes);
         _spare = null;
         var writer = new MessagePackWriter(buffer);

@@ -3,7 +3,11 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>What a cell of kind <see cref="CellKind.Effect"/> says. An effect is what a task did under one idempotency key.</summary>
+/// <summary>
+/// The payload of a cell of kind <see cref="CellKind.Effect"/>, which records a fact about an effect or its compensation (undo). An effect
+/// is what a task did under one idempotency key. These facts are only ever added, and every node derives the pending compensations of a
+/// saga from them.
+/// </summary>
 internal abstract record EffectFact(EffectFactKind Kind)
 {
     public static EffectFact Read(ref MessagePackReader reader)
@@ -19,6 +23,9 @@ internal abstract record EffectFact(EffectFactKind Kind)
     public abstract byte[] Encode();
 }
 
+/// <summary>
+/// Specifies what an <c>EffectFact</c> records. The first two kinds describe an attempt, and the others describe a compensation.
+/// </summary>
 internal enum EffectFactKind : byte
 {
     Claimed = 1,
@@ -27,37 +34,42 @@ internal enum EffectFactKind : byte
     Undone = 4,
     UndoFailed = 5,
 
-    /// <summary>That undo counts as never started: it was called off, or somebody retried it.</summary>
+    /// <summary>The compensation counts as never started, because it was called off or a user has retried it.</summary>
     UndoDropped = 6,
     Waived = 7,
 }
 
-/// <summary>What is known of the end of a claimed attempt whose undo also runs without a success.</summary>
+/// <summary>Tracks whether a claimed attempt has finished, for a task that is compensated even if it didn't succeed.</summary>
 internal enum ClaimEnd : byte
 {
-    /// <summary>Nobody notes it: the undo needs a success, or the claim is of release 0.4.</summary>
+    /// <summary>The end isn't tracked, because the compensation requires a success, or because release 0.4 wrote the claim.</summary>
     Untracked = 0,
 
-    /// <summary>The attempt may have its effect at any time, until another fact says that it has ended.</summary>
+    /// <summary>The attempt can still take effect at any time, until another fact records that it has finished.</summary>
     Awaited = 1,
 
-    /// <summary>It has ended without a success. Release 0.4 reads this as one more claim, and so runs the undo again too.</summary>
+    /// <summary>
+    /// The attempt has finished without success. Release 0.4 reads this as another claim, so it also runs the compensation again.
+    /// </summary>
     Ended = 2,
 }
 
-/// <summary>An attempt was claimed, or has succeeded. It has all that an undo needs to be started.</summary>
+/// <summary>Records that an attempt was claimed or has succeeded. It holds everything that is needed to start the compensation.</summary>
 internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int Task, int Generation, ulong Token) : EffectFact(Kind)
 {
     private const int Fields = 9;
 
-    /// <summary>The element in which it ran; zero for none.</summary>
+    /// <summary>The child workflow that forms the nested saga in which the attempt ran, or zero for none.</summary>
     public WorkflowId SagaChild { get; init; }
 
     public bool IsUndoneIfUnknown { get; init; }
 
+    /// <summary>The outcomes of the other tasks that the attempt received.</summary>
     public IReadOnlyList<GivenEnd> Given { get; init; } = [];
 
-    /// <summary>Of a success: JSON. Empty where the compensation does not read it, or there was no room.</summary>
+    /// <summary>
+    /// The result of a successful attempt, as JSON. It is empty if the compensation doesn't read it, or if it didn't fit.
+    /// </summary>
     public Blob Output { get; init; } = Blob.Of(default);
 
     public ClaimEnd End { get; init; }
@@ -91,11 +103,13 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
     });
 }
 
-/// <summary>What became of an undo.</summary>
-/// <param name="Kind">Which step.</param>
-/// <param name="Covers"><see cref="CoversSuccess"/>, or a hash of the claims that were known of an effect without a success.</param>
-/// <param name="Number">From 1 among the undos that cover the same.</param>
-/// <param name="Child">The undo; zero where there is none.</param>
+/// <summary>Records the progress of a compensation.</summary>
+/// <param name="Kind">What has happened to the compensation.</param>
+/// <param name="Covers">
+/// The facts that the compensation reverses: <see cref="CoversSuccess"/>, or a hash of the known claims if the effect has no success.
+/// </param>
+/// <param name="Number">The compensation's number among those with the same <paramref name="Covers"/>, starting at 1.</param>
+/// <param name="Child">The child workflow that runs the compensation, or zero for none.</param>
 internal sealed record UndoFact(EffectFactKind Kind, ulong Covers, int Number, WorkflowId Child = default) : EffectFact(Kind)
 {
     public const ulong CoversSuccess = 1;

@@ -5,18 +5,21 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>An event as it was sent. <paramref name="Payload"/> is canonical JSON.</summary>
+/// <summary>
+/// The payload of an event cell, which stores a signal that was sent to a workflow. <paramref name="Payload"/> is canonical JSON, and
+/// <paramref name="By"/> is the sender.
+/// </summary>
 internal sealed record EventValue(string Name, string Id, byte[] Payload, string By)
 {
-    /// <summary>Most events of one workflow.</summary>
+    /// <summary>The maximum number of signals that one workflow can store.</summary>
     public const int CountMax = 100_000;
 
     private const int Fields = 4;
 
-    /// <summary>When it came, by the wall clock, where its stamp does not tell that; else 0.</summary>
+    /// <summary>The wall-clock time at which the signal arrived, or 0 if that is the time of the cell's timestamp.</summary>
     public long AtUnixMs { get; init; }
 
-    // The stamp is part of the key, or a copy that was written later would take its place.
+    // The timestamp is part of the key, because a duplicate that is written later would otherwise overwrite the original.
     public Subkey KeyAt(HlcTimestamp stamp) => new(StableHash.Of(Name), StableHash.Of(Id), stamp.Value);
 
     public static EventValue Read(ref MessagePackReader reader)
@@ -27,7 +30,7 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
         return fields > Fields ? sent with { AtUnixMs = reader.ReadInt64() } : sent;
     }
 
-    /// <summary>When the event of a cell came. Its payload is not copied.</summary>
+    /// <summary>Returns when a cell's signal arrived, without copying its payload.</summary>
     public static long TimeOf(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
@@ -36,7 +39,7 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
         return reader.ReadInt64();
     }
 
-    /// <summary>Returns the payload for a copy of the cell. The copy keeps the event's time, although it gets a new stamp.</summary>
+    /// <summary>Returns the payload for a copy of the cell. The copy gets a new timestamp, but keeps the signal's arrival time.</summary>
     public static byte[] CopyOf(Cell cell) => (CellPayloads.Read(cell, Read) with { AtUnixMs = TimeOf(cell) }).Encode();
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>

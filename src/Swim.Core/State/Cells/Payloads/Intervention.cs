@@ -5,9 +5,13 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>What somebody did to a workflow by hand, who, why, and to how many tasks.</summary>
+/// <summary>
+/// The payload of a cell that records a manual action on a workflow, such as a retry or a pause, for the workflow's history. It says who
+/// acted, why, and on how many tasks.
+/// </summary>
 internal sealed record Intervention(HistoryKind Kind, string By, string Reason, int Tasks)
 {
+    /// <summary>Returns the cell's subkey. It is derived from the request's ID, so a repeated request writes the same cell.</summary>
     public static Subkey KeyOf(OperateCommand command) => new(StableHash.Of(command.RequestId), command switch
     {
         PauseCommand pause => pause.IsPaused ? 1UL : 2,
@@ -34,7 +38,10 @@ internal sealed record Intervention(HistoryKind Kind, string By, string Reason, 
     });
 }
 
-/// <summary>The payload of a cell whose key says all that counts: a few words for the history.</summary>
+/// <summary>
+/// Serializes the payload of a cell whose key holds all information that affects execution. The payload is only a short text for the
+/// workflow's history.
+/// </summary>
 internal static class Note
 {
     public static byte[] Encode(string text) => CellPayloads.Write((ref writer) => writer.WriteTexts([text]));

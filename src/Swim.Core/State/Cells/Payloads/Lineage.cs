@@ -3,16 +3,19 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>Where a child stands in its tree. Part of its ID, so it has nothing that two planners would choose differently.</summary>
-/// <param name="Root">The top-level workflow.</param>
-/// <param name="Parent">Whose task runs it.</param>
-/// <param name="Task">The index of that task.</param>
-/// <param name="Round">The generation in which that task started it.</param>
-/// <param name="Attempt">From 1; higher where an earlier child was stopped by mistake.</param>
-/// <param name="Key">The idempotency key of that task. The child's keys are made from it.</param>
-/// <param name="Path">The same without rounds.</param>
-/// <param name="Given">How the parent's tasks that the child names had ended.</param>
-/// <param name="Source">The child whose results are the elements, where the input has only their hashes; else zero.</param>
+/// <summary>
+/// The payload of the cell that links a child workflow to its parent and root. The child's ID is derived from it, so it contains nothing
+/// that two planners could choose differently.
+/// </summary>
+/// <param name="Root">The top-level workflow of the tree.</param>
+/// <param name="Parent">The workflow whose task runs the child.</param>
+/// <param name="Task">The index of that task in the parent.</param>
+/// <param name="Round">The generation in which that task started the child.</param>
+/// <param name="Attempt">Starts at 1, and is higher if an earlier child was stopped by mistake.</param>
+/// <param name="Key">The idempotency key of that task, from which the child's keys are derived.</param>
+/// <param name="Path">The same key, computed without rounds.</param>
+/// <param name="Given">The outcomes of the parent's tasks that the child refers to.</param>
+/// <param name="Source">The child whose results are the loop's elements, if the input has only their hashes. Otherwise, it is zero.</param>
 internal sealed record Lineage(
     WorkflowId Root, WorkflowId Parent, int Task, int Round, int Attempt, ulong Key, ulong Path, IReadOnlyList<GivenEnd> Given,
     WorkflowId Source)
@@ -20,18 +23,20 @@ internal sealed record Lineage(
     private const int Fields = 9;
     private const int SagaFields = 3;
 
-    /// <summary>Names the element within which it rolls back; 0 for the top-level workflow.</summary>
+    /// <summary>
+    /// Identifies the nested saga (such as a loop element) within which the child rolls back. It is 0 for the top-level workflow's saga.
+    /// </summary>
     public ulong Saga { get; init; }
 
-    /// <summary>The child that is that element; zero where this one is.</summary>
+    /// <summary>The child workflow that forms that saga, or zero if this child forms it.</summary>
     public WorkflowId SagaChild { get; init; }
 
-    /// <summary>Of an undo: which facts of its effect it answers, as <see cref="UndoFact.Covers"/>. Else 0.</summary>
+    /// <summary>For a compensation, the facts that it reverses, as in <see cref="UndoFact.Covers"/>. It is 0 for any other child.</summary>
     public ulong Covers { get; init; }
 
     public bool BeginsSaga => Saga != 0 && SagaChild == default && Covers == 0;
 
-    /// <summary>The first half of a child's ID: in its parent's bucket.</summary>
+    /// <summary>Returns the placement hash (the first half of the ID) of a child, which is always in its parent's bucket.</summary>
     public static ulong PlaceOf(WorkflowId parent, int task, int round) =>
         Buckets.Beside(parent.Place, StableHash.Of(StableHash.Of(parent.Place, parent.Content), (ulong)task << 32 | (uint)round));
 
@@ -67,9 +72,13 @@ internal sealed record Lineage(
     });
 }
 
-/// <summary>How a task ended, with the hash of its result. The same on both sides of a partition if the result is.</summary>
+/// <summary>
+/// The final state of a task that another task or child depends on, with the hash of its result. Unlike a dot, it is equal on both sides of
+/// a partition if the results are equal.
+/// </summary>
 internal readonly record struct GivenEnd(int Task, TaskState State, ulong Hash)
 {
+    // An input without a dot has no result, and stores the task's state in place of the hash.
     public static GivenEnd Of(TaskInput input) =>
         input.Dot == default ? new(input.Task, (TaskState)(byte)input.Hash, 0) : new(input.Task, TaskState.Succeeded, input.Hash);
 

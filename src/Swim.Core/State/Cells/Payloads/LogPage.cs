@@ -5,33 +5,33 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The value of a log cell. The pages of an attempt are a ring: the newest is written again as it grows, and the next takes the place of
-/// the oldest.
+/// The payload of a cell that holds one page of an attempt's log. The pages form a ring buffer: the newest page is rewritten as it grows,
+/// and each new page overwrites the oldest.
 /// </summary>
-/// <param name="First">The number of its first entry within the attempt.</param>
-/// <param name="Source">Which stay of the attempt on a node sent its entries.</param>
-/// <param name="SourceNext">That stay's number for the entry after it: what is sent again is not stored again.</param>
-/// <param name="Entries">In their order, without a gap.</param>
+/// <param name="First">The number of the page's first entry within the attempt.</param>
+/// <param name="Source">Identifies the sender of the entries, which is one period that the attempt spent on one node.</param>
+/// <param name="SourceNext">That sender's number for its next entry, so that entries that are sent again aren't stored twice.</param>
+/// <param name="Entries">The entries, in order and without gaps.</param>
 internal sealed record LogPage(long First, ulong Source, long SourceNext, List<LogEntry> Entries)
 {
-    /// <summary>With so many bytes a page takes no further entry.</summary>
+    /// <summary>The size at which a page accepts no more entries.</summary>
     public const int FullBytes = 4 * 1024;
 
-    /// <summary>Pages of one attempt: the full ones and the newest.</summary>
+    /// <summary>The number of pages of one attempt: the full pages and the newest page.</summary>
     public const int RingSize = (LogEntry.OfAttemptBytes / FullBytes) + 1;
 
-    /// <summary>The number of the entry that follows it.</summary>
+    /// <summary>The number of the entry that follows this page.</summary>
     public long Next => First + Entries.Count;
 
     public static CellKey KeyOf(AttemptId attempt, int place) => new(
         attempt.Workflow, CellKind.LogPage,
         new Subkey((ulong)attempt.Task, (ulong)attempt.Generation << 32 | (uint)attempt.Attempt, (ulong)place));
 
-    /// <summary>The cells of an attempt's pages, by place.</summary>
+    /// <summary>Returns the cells of an attempt's pages, in the order of their positions in the ring buffer.</summary>
     public static IEnumerable<Cell> CellsOf(WorkflowCells cells, AttemptId attempt) =>
         Enumerable.Range(0, RingSize).Select(place => cells.Find(CellKind.LogPage, KeyOf(attempt, place).Subkey)).OfType<Cell>();
 
-    /// <summary>Reads a cell that was checked.</summary>
+    /// <summary>Decodes a validated cell.</summary>
     public static LogPage Of(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);

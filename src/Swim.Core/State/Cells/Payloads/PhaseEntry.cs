@@ -5,21 +5,25 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// A phase within a generation of a workflow, with its cause. <paramref name="By"/> is the workflow that superseded it, or zero.
+/// Records that a workflow has entered a phase, such as cancelling or rolling back, in one of its generations. The generation, phase and
+/// cause are stored in the cell's subkey. <paramref name="By"/> is the workflow that superseded this one, or zero.
 /// </summary>
 internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause Cause, WorkflowId By = default)
 {
-    /// <summary>The highest generation that decodes. It is never raised.</summary>
+    /// <summary>The highest generation that can be decoded. A workflow at this generation isn't reopened again.</summary>
     public const int GenerationMax = int.MaxValue - 1;
 
     public HlcTimestamp Timestamp { get; private init; }
 
-    /// <summary>Of a child that was reopened: the generation of its parent then.</summary>
+    /// <summary>For a child that was reopened, the parent's generation at that time.</summary>
     public int Outer { get; init; }
 
     public Subkey Key => new((ulong)Generation, (ulong)Phase, (ulong)Cause);
 
-    /// <summary>The greatest counts. No retry on the other side of a partition may ship an order that was refunded.</summary>
+    /// <summary>
+    /// The entry with the greatest rank determines the workflow's phase. A rollback outranks every generation, so that a retry on the other
+    /// side of a partition can't, for example, ship an order that was refunded.
+    /// </summary>
     public (int Round, Subkey Key) Rank => Phase == WorkflowPhase.RollingBack ? (1, Key with { A = 0 }) : (0, Key);
 
     public static PhaseEntry Read(Cell cell, ref MessagePackReader reader)
@@ -41,17 +45,17 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
     });
 }
 
-/// <summary>Why the tasks of a workflow are stopped.</summary>
+/// <summary>Specifies why the tasks of a workflow are stopped.</summary>
 internal enum StopCause : byte
 {
     None = 0,
 
-    /// <summary>Its parent follows another child, or a later call with its key has replaced it.</summary>
+    /// <summary>The parent uses another child instead, or a later submission with the same job key has replaced the workflow.</summary>
     Superseded = 1,
 
     Timeout = 2,
 
-    /// <summary>Its completion rule is met.</summary>
+    /// <summary>The workflow's completion rule is met, so the remaining tasks aren't needed.</summary>
     NotNeeded = 3,
 
     Cancelled = 4,
@@ -59,15 +63,15 @@ internal enum StopCause : byte
     /// <summary>A task of a saga has failed.</summary>
     Failed = 5,
 
-    /// <summary>A cancel after which nothing is undone.</summary>
+    /// <summary>The workflow was cancelled without compensating its effects.</summary>
     KeepEffects = 6,
 
-    /// <summary>Somebody asked for a rollback.</summary>
+    /// <summary>A user requested a rollback.</summary>
     RolledBack = 7,
 
-    /// <summary>It is a continuation, and its parent was cancelled.</summary>
+    /// <summary>The workflow is a continuation, and its parent was cancelled.</summary>
     ParentCancelled = 8,
 
-    /// <summary>It is a continuation, and its parent can no longer succeed. It ends as FAILED.</summary>
+    /// <summary>The workflow is a continuation, and its parent can no longer succeed. It finishes as FAILED.</summary>
     ParentGone = 9,
 }

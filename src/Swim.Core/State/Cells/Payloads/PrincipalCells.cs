@@ -3,15 +3,17 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The cells that say who submitted a workflow and who cancelled it.</summary>
+/// <summary>Reads the cells that record who submitted a workflow and who cancelled it.</summary>
 public static class PrincipalCells
 {
     extension(WorkflowCells cells)
     {
-        /// <summary>Who submitted it, with what grants; null if that was to a node without TLS.</summary>
+        /// <summary>
+        /// The identity and grants of the caller that submitted the top-level workflow, or null if the node didn't use TLS.
+        /// </summary>
         public Principal? Submitter => Find(cells.Root ?? cells, CellKind.Submitter);
 
-        /// <summary>Who cancelled it; null if nobody did, or through a node without TLS.</summary>
+        /// <summary>The caller that cancelled the workflow, or null if it wasn't cancelled or the node didn't use TLS.</summary>
         public Principal? Canceller => Find(cells, CellKind.Canceller);
     }
 

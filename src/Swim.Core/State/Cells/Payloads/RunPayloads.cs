@@ -5,53 +5,66 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The value of a result cell: what an attempt gave, and which attempt it was, so that one that lost can be shown.</summary>
-/// <param name="Generation">The generation of the task.</param>
-/// <param name="Attempt">From 1 within it.</param>
-/// <param name="Executor">Who ran it.</param>
-/// <param name="Token">The stamp of its claim.</param>
-/// <param name="Output">Canonical JSON.</param>
+/// <summary>
+/// The payload of a result cell. It holds an attempt's output and identifies the attempt, so that a result that lost a merge can still be
+/// shown.
+/// </summary>
+/// <param name="Generation">The task's generation.</param>
+/// <param name="Attempt">The attempt's number within the generation, starting at 1.</param>
+/// <param name="Executor">The node that ran the attempt.</param>
+/// <param name="Token">The attempt's fencing token, which is the timestamp of its claim.</param>
+/// <param name="Output">The output, as canonical JSON.</param>
 public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, ulong Token, Blob Output)
 {
-    /// <summary>Most results of one task that are kept; the first ones in the order in which they would win stay.</summary>
+    /// <summary>The maximum number of results that are kept for one task. The results that rank best in a merge stay.</summary>
     public const int PerTaskMax = 16;
 
-    /// <summary>64 bits of the output: equal results have equal hashes.</summary>
+    /// <summary>A 64-bit hash of the output. Equal results have equal hashes.</summary>
     public ulong Hash => Output.Fingerprint;
 
-    /// <summary>True where the output only names the child that holds the values, which are too large.</summary>
+    /// <summary>True if the values were too large, so the output only refers to the child workflow that holds them.</summary>
     internal bool NamesChild { get; init; }
 }
 
-/// <summary>One result that an attempt was given.</summary>
-/// <param name="Task">Index of the task that gave it.</param>
-/// <param name="Dot">The write of the result. Zero where the task ended without one; the hash is then its state.</param>
-/// <param name="Hash">Its <see cref="ResultValue.Hash"/>.</param>
+/// <summary>Identifies one result of another task that an attempt received as input.</summary>
+/// <param name="Task">The index of the task that produced the result.</param>
+/// <param name="Dot">
+/// The write that stored the result. It is zero if the task finished without a result, and the hash then holds the task's state.
+/// </param>
+/// <param name="Hash">The result's <see cref="ResultValue.Hash"/>.</param>
 public readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
 
-/// <summary>The value of an inputs cell: the winning results at the moment of a claim.</summary>
-/// <param name="Executor">Who was to run the attempt; none where its arguments could not be made.</param>
-/// <param name="Inputs">Ascending by task.</param>
+/// <summary>
+/// The payload of an inputs cell, which records the results that were winning when an attempt was claimed. It reveals later whether a merge
+/// has replaced any of them.
+/// </summary>
+/// <param name="Executor">The node that was to run the attempt, or none if the attempt's arguments couldn't be computed.</param>
+/// <param name="Inputs">The inputs, sorted by task.</param>
 public sealed record InputsValue(NodeId Executor, IReadOnlyList<TaskInput> Inputs);
 
-/// <summary>The value of a duplicate cell: a success that came when the task had one.</summary>
-/// <param name="Token">The stamp of its claim.</param>
-/// <param name="Hash">The <see cref="ResultValue.Hash"/> of what it gave.</param>
+/// <summary>The payload of a duplicate cell, which records an attempt that succeeded when its task had already succeeded.</summary>
+/// <param name="Token">The attempt's fencing token, which is the timestamp of its claim.</param>
+/// <param name="Hash">The <see cref="ResultValue.Hash"/> of the attempt's output.</param>
 public sealed record DuplicateValue(ulong Token, ulong Hash);
 
-/// <summary>The value of a displaced cell: an end that stood, and somebody may have been shown.</summary>
-/// <param name="Timestamp">When it was written.</param>
-/// <param name="CommittedBy">By which owner.</param>
-/// <param name="ErrorCode">Why the task had not succeeded.</param>
+/// <summary>
+/// The payload of a displaced cell, which records an unsuccessful outcome that a merge has replaced. A client may have seen that outcome.
+/// </summary>
+/// <param name="Timestamp">When the outcome was written.</param>
+/// <param name="CommittedBy">The owner that wrote it.</param>
+/// <param name="ErrorCode">Why the task didn't succeed.</param>
 public sealed record DisplacedValue(HlcTimestamp Timestamp, NodeId CommittedBy, string ErrorCode);
 
-/// <summary>Canonical bytes of what is known about runs of tasks.</summary>
+/// <summary>
+/// Encodes and decodes the canonical payloads of the cells that describe a task's attempts: results, inputs, duplicates and replaced
+/// outcomes.
+/// </summary>
 public static class RunPayloads
 {
-    // In the place of the attempt, it says that a result names a child.
+    // This attempt number marks a result that refers to a child workflow.
     private const int NoAttempt = 0;
 
-    /// <summary><c>[generation, attempt, executor, token, output]</c>.</summary>
+    /// <summary>Encodes a result as <c>[generation, attempt, executor, token, output]</c>.</summary>
     public static byte[] Encode(ResultValue value) => CellPayloads.Write((ref MessagePackWriter writer) =>
     {
         writer.WriteArrayHeader(5);
@@ -62,7 +75,7 @@ public static class RunPayloads
         value.Output.Write(ref writer);
     });
 
-    /// <summary><c>[executor, task, writer, seq, hash, task, ...]</c>.</summary>
+    /// <summary>Encodes an attempt's inputs as <c>[executor, task, writer, seq, hash, task, …]</c>.</summary>
     public static byte[] Encode(InputsValue value) => CellPayloads.Write((ref MessagePackWriter writer) =>
     {
         writer.WriteArrayHeader(1 + (4 * value.Inputs.Count));
@@ -76,7 +89,7 @@ public static class RunPayloads
         }
     });
 
-    /// <summary><c>[token, hash]</c>.</summary>
+    /// <summary>Encodes a duplicate success as <c>[token, hash]</c>.</summary>
     public static byte[] Encode(DuplicateValue value) => CellPayloads.Write((ref MessagePackWriter writer) =>
     {
         writer.WriteArrayHeader(2);
@@ -84,7 +97,7 @@ public static class RunPayloads
         writer.Write(value.Hash);
     });
 
-    /// <summary><c>[stamp, node, code]</c>.</summary>
+    /// <summary>Encodes a replaced outcome as <c>[timestamp, node, error code]</c>.</summary>
     public static byte[] Encode(DisplacedValue value) => CellPayloads.Write((ref MessagePackWriter writer) =>
     {
         writer.WriteArrayHeader(3);
@@ -93,31 +106,31 @@ public static class RunPayloads
         writer.Write(value.ErrorCode);
     });
 
-    /// <summary>Reads a result cell that was checked.</summary>
+    /// <summary>Decodes a validated result cell.</summary>
     public static ResultValue Result(Cell cell) => cell.Decoded(static one => CellPayloads.Read(one, ReadResult));
 
-    /// <summary>Reads an inputs cell that was checked.</summary>
+    /// <summary>Decodes a validated inputs cell.</summary>
     public static InputsValue Inputs(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadInputs(ref reader);
     }
 
-    /// <summary>Reads a duplicate cell that was checked.</summary>
+    /// <summary>Decodes a validated duplicate cell.</summary>
     public static DuplicateValue Duplicate(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadDuplicate(ref reader);
     }
 
-    /// <summary>Reads a displaced cell that was checked.</summary>
+    /// <summary>Decodes a validated displaced cell.</summary>
     public static DisplacedValue Displaced(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadDisplaced(ref reader);
     }
 
-    /// <summary>The subkey of what an attempt was given.</summary>
+    /// <summary>Returns the subkey of an attempt's inputs cell.</summary>
     public static Subkey InputsKey(int task, int generation, int attempt, ulong token, NodeId executor) =>
         new((ulong)task, (ulong)generation << 32 | (uint)attempt, StableHash.Of(token, executor.Value));
 

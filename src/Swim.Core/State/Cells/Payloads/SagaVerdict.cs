@@ -2,20 +2,23 @@ using MessagePack;
 
 namespace Swim.Core.Cells;
 
-/// <summary>What a planner has last found of an element that is a saga. The value of <see cref="CellKind.SagaVerdict"/>.</summary>
+/// <summary>
+/// A planner's latest decision about a nested saga, such as a loop element that rolls back independently. It is the payload of a
+/// <see cref="CellKind.SagaVerdict"/> cell.
+/// </summary>
 internal enum SagaVerdict : byte
 {
-    /// <summary>It has not ended.</summary>
+    /// <summary>The saga hasn't finished.</summary>
     Open = 0,
 
-    /// <summary>It has succeeded, and stays whatever happens around it.</summary>
+    /// <summary>The saga has succeeded, and its effects are kept whatever happens to the enclosing workflow.</summary>
     Kept = 1,
 
-    /// <summary>It has ended without success.</summary>
+    /// <summary>The saga has finished without success, so its rollback is due.</summary>
     Due = 2,
 }
 
-/// <summary>The bytes of a <see cref="SagaVerdict"/>.</summary>
+/// <summary>Serializes a <see cref="SagaVerdict"/>.</summary>
 internal static class SagaVerdicts
 {
     public static SagaVerdict Read(ref MessagePackReader reader)

@@ -3,10 +3,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The cells that say from whom an executor took an attempt.</summary>
+/// <summary>
+/// Reads and writes the cells that record work stealing. A task with an affinity key has a preferred home node. When another executor runs
+/// an attempt instead, a cell records that home.
+/// </summary>
 internal static class Steals
 {
-    /// <summary>The home of the task when the executor took that attempt; none where it was not stolen.</summary>
+    /// <summary>
+    /// Returns the home node from which the executor stole the attempt, or <c>NodeId.None</c> if the attempt wasn't stolen.
+    /// </summary>
     public static NodeId From(WorkflowCells cells, int task, int generation, int attempt, NodeId executor)
     {
         if (cells.Find(CellKind.Stolen, CellPayloads.AttemptEndKey(task, generation, attempt, executor)) is not { } cell)

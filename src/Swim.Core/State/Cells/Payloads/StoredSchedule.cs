@@ -5,22 +5,25 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What a schedule submits and when. Ticks count after <paramref name="SinceMs"/>. <paramref name="Tools"/> are those that need a grant.
+/// The payload of a schedule's cell, which says what the schedule (a recurring job) submits and when. Only occurrences after
+/// <paramref name="SinceMs"/> count. <paramref name="Tools"/> lists the workflow's tools that require a grant, and <paramref name="By"/> is
+/// the caller that saved the schedule.
 /// </summary>
 internal sealed record StoredSchedule(
     string Name, string Workflow, ScheduleTiming Timing, long SinceMs, Blob Definition, Blob Input, IReadOnlyList<string> Tools,
     Principal By)
 {
-    /// <summary>Stands for whoever saved it through a node without TLS.</summary>
+    /// <summary>The principal of a caller that saved the schedule through a node without TLS.</summary>
     public static readonly Principal Nobody = new("", "");
 
-    /// <summary>The headers and the failure handler of its runs, or null.</summary>
+    /// <summary>The headers and the failure handler of the schedule's runs, or null.</summary>
     public JobTerms? Terms { get; init; }
 
-    /// <summary>Null where it is deleted, or has not arrived.</summary>
+    /// <summary>Returns the stored schedule, or null if it has been deleted or its cells haven't arrived.</summary>
     public static StoredSchedule? Of(WorkflowCells? cells) =>
         cells?.Submission is not null && cells.Find(CellKind.Schedule, default) is { } cell ? CellPayloads.Read(cell, Read) : null;
 
+    /// <summary>Reads a schedule. Returns null for the empty array that marks a deleted schedule.</summary>
     internal static StoredSchedule? Read(ref MessagePackReader reader)
     {
         if (reader.ReadArrayHeader() is var fields && fields == 0) return null;

@@ -4,17 +4,20 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The value of a task's checkpoint cell.</summary>
-/// <param name="Attempt">Which attempt saved it.</param>
-/// <param name="Source">Which stay of that attempt on a node.</param>
-/// <param name="Version">Counts the checkpoints of that stay.</param>
-/// <param name="Json">What the handler saved; at most <see cref="BytesMax"/>.</param>
+/// <summary>
+/// The payload of a cell that stores a task's checkpoint, which is a value that a handler saves so that its next attempt can resume from
+/// there.
+/// </summary>
+/// <param name="Attempt">The attempt that saved the checkpoint.</param>
+/// <param name="Source">Identifies the sender, which is one period that the attempt spent on one node.</param>
+/// <param name="Version">The checkpoint's number among those of that sender.</param>
+/// <param name="Json">The value that the handler saved. It has at most <see cref="BytesMax"/> bytes.</param>
 public sealed record TaskCheckpoint(int Attempt, ulong Source, long Version, ReadOnlyMemory<byte> Json)
 {
-    /// <summary>Bytes of a checkpoint.</summary>
+    /// <summary>The maximum size of a checkpoint.</summary>
     public const int BytesMax = 32 * 1024;
 
-    /// <summary>The one that is stored for the attempt's task, or null.</summary>
+    /// <summary>Returns the checkpoint that is stored for the attempt's task and generation, or null.</summary>
     internal static TaskCheckpoint? Of(WorkflowCells cells, AttemptId attempt)
     {
         if (cells.Find(CellKind.TaskCheckpoint, KeyOf(attempt).Subkey) is not { } cell) return null;

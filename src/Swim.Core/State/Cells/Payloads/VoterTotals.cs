@@ -3,22 +3,25 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>How often one voter has given its vote to a candidate, and how often it has taken it back.</summary>
+/// <summary>How many times one voter has voted for a candidate, and how many times it has withdrawn that vote.</summary>
 internal readonly record struct VoteTotal(NodeId Candidate, uint Given, uint TakenBack);
 
-/// <summary>One voter's part of the PN-counters of all candidates: the value of its register. Immutable.</summary>
-/// <param name="Totals">The candidate that has its vote comes last.</param>
+/// <summary>
+/// The immutable payload of the cell that holds one member's votes in the election of a central scheduler (<c>swim elect</c>). It is that
+/// voter's share of every candidate's PN-counter.
+/// </summary>
+/// <param name="Totals">The totals for each candidate. The candidate that currently has the vote is last.</param>
 internal sealed record VoterTotals(IReadOnlyList<VoteTotal> Totals)
 {
-    // Totals that cancel out count for nothing, so the oldest can be dropped.
+    // The totals of earlier candidates cancel out, so the oldest can be dropped.
     private const int CandidatesMax = 16;
 
-    /// <summary>Of a member that has never voted.</summary>
+    /// <summary>The totals of a member that has never voted.</summary>
     public static VoterTotals None { get; } = new([]);
 
     public static CellKey KeyOf(NodeId voter) => new(SystemCells.Id, CellKind.Votes, new Subkey(voter.Value));
 
-    /// <summary>Reads what <see cref="Write"/> wrote, and refuses a voter with more than one vote.</summary>
+    /// <summary>Reads the form that <see cref="Write"/> writes, and rejects a voter that has more than one active vote.</summary>
     public static VoterTotals Read(ref MessagePackReader reader)
     {
         var count = reader.ReadArrayHeader();
@@ -34,12 +37,13 @@ internal sealed record VoterTotals(IReadOnlyList<VoteTotal> Totals)
         return new VoterTotals(totals);
     }
 
-    /// <summary>True where that candidate has the vote.</summary>
+    /// <summary>Returns true if the candidate currently has this voter's vote.</summary>
     public bool IsFor(NodeId candidate) => Totals is [.., var last] && last.Candidate == candidate;
 
-    /// <summary>The earlier vote is taken back, and <paramref name="candidate"/> gets it.</summary>
+    /// <summary>Returns new totals in which the previous vote is withdrawn and <paramref name="candidate"/> has the vote.</summary>
     public VoterTotals VoteFor(NodeId candidate)
     {
+        // The modulo restarts the count at 0 instead of letting it overflow.
         var before = Totals.FirstOrDefault(total => total.Candidate == candidate).Given % uint.MaxValue;
         var others = Totals.Where(total => total.Candidate != candidate).Select(static total => total with { TakenBack = total.Given });
         return new VoterTotals([.. others.TakeLast(CandidatesMax - 1), new VoteTotal(candidate, before + 1, before)]);

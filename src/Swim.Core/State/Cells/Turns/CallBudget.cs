@@ -1,24 +1,24 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What one turn of the core has stored and computed. All that it stores may be one record of the log, which has a largest size. So
-/// planning stops when the budget is spent, and goes on in the next turn.
+/// Limits how much one turn (a batch of inputs) of the state core stores and computes, measured in bytes. All writes of a turn may go into
+/// one log record, which has a maximum size. Planning therefore stops when the budget is exhausted, and continues in the next turn.
 /// </summary>
 internal sealed class CallBudget
 {
     public const int BytesMax = 4 * 1024 * 1024;
 
-    /// <summary>What a cell costs beside its payload, and a task of a new child.</summary>
+    /// <summary>The cost of a cell in addition to its payload, and of each task of a new child workflow.</summary>
     public const int OfItem = 64;
 
-    /// <summary>What it costs to evaluate the values of a task.</summary>
+    /// <summary>The cost of evaluating a task's values.</summary>
     public const int OfEvaluation = 2_048;
 
     private long _spent;
 
     public bool IsSpent => _spent >= BytesMax;
 
-    /// <summary>True once a turn is to take no further input.</summary>
+    /// <summary>True once the turn should accept no further input, so that the rest of the budget is left for planning.</summary>
     public bool IsSpentOnInputs => _spent >= BytesMax / 4;
 
     public void Spend(long bytes) => _spent += bytes;

@@ -2,34 +2,34 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>The workflows of which a cell changed, until somebody looks.</summary>
+/// <summary>Collects the workflows whose cells have changed, until the core takes them for further processing.</summary>
 internal sealed class ChangedWorkflows
 {
     private const int KeptMax = 1_024;
     private HashSet<WorkflowId> _changed = [];
 
-    // While there are any, the one put there last.
+    // The workflow that was added last, which saves a lookup for consecutive cells. It is valid only while the set isn't empty.
     private WorkflowId _last;
 
     public bool IsEmpty => _changed.Count == 0;
 
-    /// <summary>A cell of it changed.</summary>
+    /// <summary>Records that a cell of the workflow has changed.</summary>
     public void Add(WorkflowId workflow)
     {
         if (_last == workflow && _changed.Count > 0) return;
         _changed.Add(_last = workflow);
     }
 
-    /// <summary>Adds all since the last call, in no order.</summary>
+    /// <summary>Moves all collected workflows to the list, in no particular order.</summary>
     public void Take(List<WorkflowId> into)
     {
         into.AddRange(_changed);
-        // Clearing costs what the set once held.
+        // Clearing takes time in proportion to the set's capacity, so a large set is replaced.
         if (_changed.Count > KeptMax) _changed = [];
         else _changed.Clear();
     }
 
-    /// <summary>The bucket is held no longer.</summary>
+    /// <summary>Removes the workflows of a bucket that has been dropped.</summary>
     public void Forget(int bucket)
     {
         _changed.RemoveWhere(workflow => Buckets.BucketOf(workflow.Place) == bucket);

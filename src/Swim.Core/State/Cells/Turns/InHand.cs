@@ -2,31 +2,36 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>A top-level workflow, or a schedule with its name.</summary>
+/// <summary>Identifies what the core is working on: a top-level workflow, or a schedule with its name.</summary>
 public readonly record struct Subject(WorkflowId Id, string? Schedule = null)
 {
-    /// <summary>As a log names it.</summary>
+    /// <summary>Returns the description that appears in log messages.</summary>
     public override string ToString() => Schedule is null ? $"workflow {Id}" : $"schedule {Schedule} ({Id})";
 }
 
-/// <summary>What the core is working on, so that its host can name the cause when a call never returns, or throws.</summary>
+/// <summary>
+/// Tracks the workflow or schedule that the core is currently working on, so that the host can name the cause if the core hangs or throws.
+/// </summary>
 public sealed class InHand
 {
     /// <summary>
-    /// Default for nothing in particular. Another thread may read it, and may then see a mixture of two. After an exception it must be
-    /// read in a filter, before the stack is unwound.
+    /// The current workflow or schedule, or the default value if there is none. Another thread can read the value, but may see a mixture of
+    /// two values. After an exception, read it in an exception filter, before the stack is unwound.
     /// </summary>
     public Subject Subject { get; private set; }
 
     /// <summary>
-    /// Rises with each workflow of a pass over all that are held, as after a start. Such a call may be long without standing still.
+    /// A counter that increases with each workflow during a scan of all workflows, such as after startup. It shows that a long call is
+    /// making progress.
     /// </summary>
     public long Passed { get; internal set; }
 
-    /// <summary>It is in hand until the result is disposed of.</summary>
+    /// <summary>Makes the subject current until the result is disposed of.</summary>
     internal Holding Take(Subject subject)
     {
         var holding = new Holding(this, Subject);
+
+        // A nested scope for the same ID must not erase the schedule's name.
         if (subject.Id != Subject.Id || subject.Schedule is not null) Subject = subject;
         return holding;
     }

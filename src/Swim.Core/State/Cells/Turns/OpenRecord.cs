@@ -7,14 +7,14 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>
-/// What the turn under way changes and what the log is to have of it, as one record: <c>[writer, frames, forgettings,
-/// [bucket, last own write, ...], bound of stamps]</c>. What was forgotten comes after the frames, the dropped buckets before them.
-/// The roll of voters follows as a sixth field where it has changed.
-/// </summary>
+/// <summary>Collects the changes of the current turn, and encodes them as one record of the write-ahead log.</summary>
+/// <remarks>
+/// A record is <c>[writer, frames, purges, [dropped bucket, last local write, …], timestamp bound]</c>. The list of possible voters follows
+/// as a sixth field if it has changed. Replay applies the dropped buckets first, then the frames, and then the purges.
+/// </remarks>
 internal sealed class OpenRecord
 {
-    /// <summary>Fields of a record before forgetting was known; what follows may be missing.</summary>
+    /// <summary>The number of fields in the oldest record format, which predates deletion. All later fields are optional.</summary>
     public const int FieldsMin = 2;
 
     private const int Fields = 5;
@@ -28,28 +28,28 @@ internal sealed class OpenRecord
     private readonly List<int> _sorted = [];
     private ArrayBufferWriter<byte> _buffer = new(BufferBytes);
 
-    /// <summary>True while nothing changed.</summary>
+    /// <summary>True while the record has no changes.</summary>
     public bool IsEmpty => _buckets.Count == 0;
 
-    /// <summary>True once this node has written.</summary>
+    /// <summary>True if the record contains a local write.</summary>
     public bool HasOwn => _own.Count > 0;
 
     /// <summary>
-    /// True once the record removes a tombstone, a workflow or a writer. It accepts no more frames then: replay applies frames first,
-    /// so the removal would undo them. Raising a low-water mark has the same result in either order.
+    /// True once the record removes a tombstone, a workflow or a writer. It then accepts no more frames, because replay applies frames
+    /// first and the removal would undo them. Raising a low-water mark has the same result in either order.
     /// </summary>
     public bool HasRemoval { get; private set; }
 
-    /// <summary>Of how many buckets it tells.</summary>
+    /// <summary>The number of buckets that the record changes.</summary>
     public int BucketCount => _buckets.Count;
 
-    /// <summary>A roll of voters that no record has yet. It causes no record by itself.</summary>
+    /// <summary>A changed list of possible voters that hasn't been logged yet. It doesn't cause a record to be written by itself.</summary>
     public VoterRoll? Roll { get; set; }
 
-    /// <summary>True when something of the bucket was written, received, forgotten or dropped.</summary>
+    /// <summary>Returns true if the record writes to, merges into, purges or drops the bucket.</summary>
     public bool TellsOf(int bucket) => _buckets.Contains(bucket);
 
-    /// <summary>Takes a write of this node; true for the first in its bucket.</summary>
+    /// <summary>Adds a local write. Returns true if it is the record's first local write to that bucket.</summary>
     public bool AddOwn(int bucket, Cell cell)
     {
         Invariant.Holds(!HasRemoval, "no write follows a removal in the same log record");
@@ -59,7 +59,7 @@ internal sealed class OpenRecord
         return isFirst;
     }
 
-    /// <summary>Takes a frame of another node, as far as it was news.</summary>
+    /// <summary>Adds a frame from another node. The caller has removed the cells that were already known.</summary>
     public void AddReceived(DeltaFrame frame)
     {
         Invariant.Holds(!HasRemoval, "no frame follows a removal in the same log record");
@@ -80,7 +80,7 @@ internal sealed class OpenRecord
         _dropped[bucket] = lastOwnWrite;
     }
 
-    /// <summary>This node's own writes as frames, ascending by bucket.</summary>
+    /// <summary>Returns the local writes as frames, sorted by bucket.</summary>
     public IReadOnlyList<DeltaFrame> OwnFrames(ulong writerId)
     {
         if (_own.Count == 0) return [];
@@ -89,7 +89,10 @@ internal sealed class OpenRecord
         return frames;
     }
 
-    /// <summary>What is to be appended; <paramref name="own"/> are the <see cref="OwnFrames"/>.</summary>
+    /// <summary>
+    /// Encodes and clears the record, and returns the request to append it to the log. <paramref name="own"/> is the result of
+    /// <see cref="OwnFrames"/>.
+    /// </summary>
     public Persist Close(ulong writerId, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
     {
         var record = new Persist(Encode(writerId, own, bound), TouchedBuckets.Of(Ascending(_buckets))) { OwnCells = CellsIn(own) };
@@ -123,7 +126,7 @@ internal sealed class OpenRecord
         return _sorted;
     }
 
-    // With each input: nothing is made here but the record, where nothing is there for it.
+    // This runs for nearly every input, so it reuses its buffer and allocates only the record itself.
     private byte[] Encode(ulong writerId, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
     {
         if (_buffer.Capacity > BufferBytesMax) _buffer = new ArrayBufferWriter<byte>(BufferBytes);

@@ -1,9 +1,12 @@
 namespace Swim.Core.Cells;
 
-/// <summary>What this node wrote in one bucket for one record: of each cell the write that stands.</summary>
+/// <summary>
+/// Collects this node's writes to one bucket for one log record, and turns them into the frames that are logged and pushed to other owners.
+/// If a key was written several times, only the winning cell is kept.
+/// </summary>
 internal sealed class OwnWrites
 {
-    /// <summary>Cells of a frame: 512 KiB, or one cell more.</summary>
+    /// <summary>The size at which a frame is full: 512 KiB. The last cell can exceed it.</summary>
     public const int FrameBytesMax = DeltaFrame.CellsBytesMax;
 
     private static readonly Comparison<Cell> ByKeyThenValue =
@@ -14,7 +17,7 @@ internal sealed class OwnWrites
     private ulong _to;
     private long _bytes;
 
-    /// <summary>Takes the next write.</summary>
+    /// <summary>Adds the next write.</summary>
     public void Add(Cell cell)
     {
         if (_from == 0) _from = cell.Dot.Seq;
@@ -24,8 +27,9 @@ internal sealed class OwnWrites
     }
 
     /// <summary>
-    /// Adds the writes as frames, mostly one. Of several each tells of the writes since the one before: none is seen before its cell, or
-    /// one that overwrote it, is in the same frame or known to be missing.
+    /// Adds the writes to the list as frames, usually just one. If there are several, each covers the sequence numbers since the previous
+    /// frame. A receiver therefore counts a write as seen only if it has that write's cell, or if the cell that overwrote it is in the same
+    /// frame or known to be missing.
     /// </summary>
     public void AddFrames(int bucket, ulong writerId, List<DeltaFrame> frames)
     {

@@ -1,16 +1,23 @@
 namespace Swim.Core.Cells;
 
-/// <summary>Whether another node has told of writes of this node that this node knows nothing of: its disk is older than it was.</summary>
+/// <summary>
+/// Detects that this node's disk has been rolled back to an older state, such as a restored snapshot. The sign is a frame from another node
+/// that mentions a write of this node that this node doesn't have. The node must then take a new writer ID, or it would reuse sequence
+/// numbers.
+/// </summary>
 internal sealed class RollbackWatch
 {
     private bool _isSeen;
 
-    /// <summary>A frame came; <paramref name="next"/> is the number of the next write of <paramref name="writerId"/> in its bucket, as far as this node knows.</summary>
+    /// <summary>
+    /// Checks a received frame. <paramref name="next"/> is the sequence number that this node would give its next write to the frame's
+    /// bucket.
+    /// </summary>
     public void Look(DeltaFrame frame, ulong writerId, ulong next) => _isSeen |= frame.Names(writerId, next);
 
     public bool IsSeen => _isSeen;
 
-    /// <summary>True once after such a frame.</summary>
+    /// <summary>Returns true if a rollback has been detected since the last call.</summary>
     public bool Take()
     {
         var isSeen = _isSeen;

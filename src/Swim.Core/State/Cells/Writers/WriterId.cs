@@ -4,10 +4,14 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The shape of the ids under which nodes write: 28 bits of a hash of the node, its <em>family</em>, and 36 bits of when the node took the
-/// id, its <em>birth</em>, in sixteenths of a second since 2020. So anybody can tell from two ids alone that a node has given one up for the
-/// other. An id that was drawn at random has a family of its own. Two nodes may share a family, never an id. Design: docs/internals/state.md.
+/// Defines the layout of writer IDs, which identify the author of each write. A node takes a new writer ID whenever it may have lost
+/// writes, so that it never reuses a sequence number. See docs/internals/state.md.
 /// </summary>
+/// <remarks>
+/// The upper 28 bits are the ID's family, which is a hash of the node ID. The lower 36 bits are its birth, which is the time at which the
+/// node took the ID, in sixteenths of a second since 2020. Two IDs alone therefore show that a node has replaced one with the other. A
+/// random ID has a family of its own. Two nodes can share a family, but never an ID.
+/// </remarks>
 public static class WriterId
 {
     private const int BirthBits = 36;
@@ -15,33 +19,33 @@ public static class WriterId
     private const long EpochUnixMs = 1_577_836_800_000;
     private const ulong FamilySeed = 0x7772_6974_6572_7301;
 
-    /// <summary>The last birth there is: in the year 2156.</summary>
+    /// <summary>The latest possible birth, which is in the year 2156.</summary>
     public const ulong BirthMax = (1UL << BirthBits) - 1;
 
-    /// <summary>How many births a new id may lie ahead of the clock: below one second.</summary>
+    /// <summary>The bound of the random offset that is added to a new ID's birth. The offset is less than one second.</summary>
     public const int JitterMax = 16;
 
-    /// <summary>The family of a node's ids.</summary>
+    /// <summary>Returns the family of a node's writer IDs.</summary>
     public static ulong FamilyOf(NodeId node) => StableHash.Of(node.Value, 0, FamilySeed) >> BirthBits;
 
-    /// <summary>The family of an id.</summary>
+    /// <summary>Returns the family of a writer ID.</summary>
     public static ulong FamilyOf(ulong writer) => writer >> BirthBits;
 
-    /// <summary>The birth of an id.</summary>
+    /// <summary>Returns the birth of a writer ID.</summary>
     public static ulong BirthOf(ulong writer) => writer & BirthMax;
 
-    /// <summary>The id of a family and a birth, which is more than zero.</summary>
+    /// <summary>Creates a writer ID from a family and a birth, which must be greater than zero.</summary>
     public static ulong Of(ulong family, ulong birth) => (family << BirthBits) | birth;
 
-    /// <summary>The birth of an id that is taken at that time; at least 1.</summary>
+    /// <summary>Returns the birth of an ID that is taken at the given time. It is at least 1.</summary>
     public static ulong BirthAt(long unixMs) => unixMs <= EpochUnixMs ? 1 : Math.Clamp((ulong)((unixMs - EpochUnixMs) * BirthsPerSecond / 1000), 1, BirthMax);
 
-    /// <summary>The earliest moment after everything that was written before that birth.</summary>
+    /// <summary>Returns the earliest timestamp that is later than everything written before that birth.</summary>
     public static HlcTimestamp TimeOf(ulong birth) => HlcTimestamp.From(EpochUnixMs + ((long)(birth + 1) * 1000 / BirthsPerSecond), 0);
 
     /// <summary>
-    /// The next id of a node: later than <paramref name="newest"/>, the newest known of its family (0 for none), whatever its clock says. Drawn
-    /// at random where another member <paramref name="isShared"/> the family, and after the last birth.
+    /// Returns a node's next writer ID. It is later than <paramref name="newest"/>, the newest known ID of the family (or 0), whatever the
+    /// clock says. The ID is random if another member has the same family (<paramref name="isShared"/>), or if no later birth is possible.
     /// </summary>
     public static ulong Next(NodeId node, ulong newest, bool isShared, long unixMs, Prng prng)
     {

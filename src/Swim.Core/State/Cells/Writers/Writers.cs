@@ -4,26 +4,33 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The writer ids this node knows of, from whatever bucket or member: an id is <em>superseded</em> once a later one of its family is known,
-/// or its node was removed or has left. Only saves work: where it knows too little entries stay longer, where it is wrong (two nodes of one
-/// family) they are learned once more. Kept in memory; contexts, which are on the disk, tell of it again.
+/// Tracks the writer IDs that this node has seen in any bucket, to tell which of them are superseded and can be retired from causal
+/// contexts. A writer ID consists of a family (a hash of its node's ID) and a birth (the time at which the node took it). It is superseded
+/// once a later ID of its family is known, or its node has been removed or has left.
 /// </summary>
+/// <remarks>
+/// Mistakes only cost work. If an ID is missing here, its entries stay in the contexts longer. If two nodes share a family, their entries
+/// are learned again. The registry isn't persisted, because the stored contexts rebuild it.
+/// </remarks>
 internal sealed class Writers
 {
-    /// <summary>Births kept of one family, the latest.</summary>
+    /// <summary>The maximum number of births that are kept for one family. The latest are kept.</summary>
     public const int BirthsMax = 256;
 
-    /// <summary>Families kept; those beyond are never superseded.</summary>
+    /// <summary>The maximum number of families. The IDs of further families never count as superseded.</summary>
     public const int FamiliesMax = 65_536;
 
     private readonly SortedDictionary<ulong, SortedSet<ulong>> _births = [];
     private readonly SortedSet<NodeId> _gone = [];
 
-    /// <summary>Up to when this node has heard all that anybody held, as the collector saw it last; zero while one was not heard.</summary>
+    /// <summary>
+    /// The time up to which this node has received everything that any member stored, as last computed by the garbage collector. It is zero
+    /// until the node has repaired with every member.
+    /// </summary>
     public HlcTimestamp Horizon { get; set; }
     private ulong _last;
 
-    /// <summary>There is such an id.</summary>
+    /// <summary>Records that a writer ID exists.</summary>
     public void Note(ulong writer)
     {
         if (writer == _last || WriterId.BirthOf(writer) == 0) return;
@@ -38,7 +45,7 @@ internal sealed class Writers
         if (births.Add(WriterId.BirthOf(writer)) && births.Count > BirthsMax) births.Remove(births.Min);
     }
 
-    /// <summary>All ids that the frame's sender or its context names.</summary>
+    /// <summary>Records the frame's writer ID, and those in its causal context.</summary>
     public void Note(DeltaFrame frame)
     {
         if (frame.Writer != 0) Note(frame.Writer);
@@ -46,10 +53,12 @@ internal sealed class Writers
         foreach (var writer in frame.Context.Vector.Keys) Note(writer);
     }
 
-    /// <summary>The node was removed then: what it wrote under until then is given up.</summary>
+    /// <summary>
+    /// Records a node's removal as a fictitious writer ID born at that time, which supersedes all of the node's earlier IDs.
+    /// </summary>
     public void NoteRemoved(NodeId node, long unixMs) => Note(WriterId.Of(WriterId.FamilyOf(node), WriterId.BirthAt(unixMs)));
 
-    /// <summary>These nodes have left, some of them just now.</summary>
+    /// <summary>Updates the set of nodes that have left. Each node that is new in the set counts as removed now.</summary>
     public void NoteLeft(IEnumerable<NodeId> left, long nowUnixMs)
     {
         var before = _gone.ToList();
@@ -58,13 +67,16 @@ internal sealed class Writers
         foreach (var node in _gone.Except(before)) NoteRemoved(node, nowUnixMs);
     }
 
-    /// <summary>The newest id known of a family, or the end of its node where that is later; 0 for none.</summary>
+    /// <summary>Returns the newest known ID of a family, or 0. It can be the fictitious ID that marks the node's removal.</summary>
     public ulong NewestOf(ulong family) => _births.TryGetValue(family, out var births) ? WriterId.Of(family, births.Max) : 0;
 
-    /// <summary>When the id was given up: the birth of the next one of its family; null for one in use, as far as is known.</summary>
+    /// <summary>
+    /// Returns when an ID was superseded, which is the birth of the next ID in its family. Returns null if the ID is still in use, as far
+    /// as this node knows.
+    /// </summary>
     public HlcTimestamp? SupersededAt(ulong writer) => NextOf(writer) is var next && next == 0 ? null : WriterId.TimeOf(WriterId.BirthOf(next));
 
-    /// <summary>The next id of its family, for which it was given up; 0 for one in use.</summary>
+    /// <summary>Returns the ID that superseded this one, or 0 if it is still in use.</summary>
     public ulong NextOf(ulong writer)
     {
         var (family, birth) = (WriterId.FamilyOf(writer), WriterId.BirthOf(writer));
@@ -72,6 +84,6 @@ internal sealed class Writers
         return WriterId.Of(family, births.GetViewBetween(birth + 1, WriterId.BirthMax).Min);
     }
 
-    /// <summary>True for an id that was given up.</summary>
+    /// <summary>Returns true if the ID is known to be no longer in use.</summary>
     public bool IsSuperseded(ulong writer) => NextOf(writer) != 0;
 }

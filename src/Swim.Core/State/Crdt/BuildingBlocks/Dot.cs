@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Swim.Core.Crdt;
 
 /// <summary>
-/// One write: the <paramref name="Writer"/> that made it and its number, contiguous from 1 per bucket and writer.
-/// Dotted version vectors (Preguiça et al. 2010). The bucket is known from where the dot stands.
+/// The unique ID of one write within a bucket, as in dotted version vectors (Preguiça et al. 2010). It consists of the ID of the
+/// <paramref name="Writer"/> and a sequence number, which counts from 1 without gaps for each bucket and writer. A dot doesn't store its
+/// bucket, because that is known from the dot's cell or context.
 /// </summary>
 public readonly record struct Dot(ulong Writer, ulong Seq) : IComparable<Dot>
 {

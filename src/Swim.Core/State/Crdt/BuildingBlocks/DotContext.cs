@@ -4,55 +4,62 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Crdt;
 
 /// <summary>
-/// The set of writes a replica has seen: a version vector plus the exceptions beyond it, so that a delta with a gap is told apart
-/// from a complete history (dot cloud, Almeida et al. 2018 section 7.2). Mutable; owned by one bucket. Merge is set union, up to
-/// <see cref="CloudMax"/>: what lies beyond a gap and finds no room counts as not seen, which is always safe, and is seen once the gap closes.
+/// A causal context: the set of writes, identified by their dots, that a replica of a bucket has seen. Repair compares contexts to find the
+/// writes that a replica is missing. A context is mutable, and belongs to one bucket.
 /// </summary>
+/// <remarks>
+/// The set has two parts (Almeida et al. 2018, section 7.2). A version vector holds, for each writer, the sequence number up to which all
+/// writes have been seen. The dot cloud holds single writes that arrived after a gap, and they move into the vector when the gap closes.
+/// <para>Merging is set union, except that the cloud holds at most <see cref="CloudMax"/> dots. A write that doesn't fit counts as unseen
+/// until its gap closes. That is always safe, because an unseen write is merely sent again.</para>
+/// </remarks>
 public sealed class DotContext
 {
-    /// <summary>Most writes kept beyond gaps; some 300 KiB of a frame.</summary>
+    /// <summary>The maximum number of writes beyond gaps. That many take about 300 KiB when serialized.</summary>
     public const int CloudMax = 16_384;
 
     /// <summary>
-    /// Most writers in one context, some 20 KiB of a frame. A node begins to write in no bucket that has 64 already; each part of a cluster in
-    /// pieces may come to that on its own, and this is what sixteen such parts have together.
+    /// The maximum number of writers in a context, which take about 20 KiB when serialized. A node doesn't start writing to a bucket that
+    /// already has 64 writers. Each side of a partition can reach that number independently, so this limit allows for 16 sides.
     /// </summary>
     public const int WritersMax = 1_024;
 
     /// <summary>
-    /// Most writers of a context that is read. Above <see cref="WritersMax"/>, with which it takes in none of others, since a node never fails to read what it
-    /// wrote, and its own next id always finds room.
+    /// The maximum number of writers that <see cref="Read"/> accepts. At <see cref="WritersMax"/>, a context stops adding remote writers,
+    /// but still adds the node's own next writer ID. This limit is higher so that a node can always read what it has written.
     /// </summary>
     public const int WritersReadMax = 16 * WritersMax;
 
-    /// <summary>Highest number of a write: no writer comes near, and sums of two do not overflow.</summary>
+    /// <summary>The highest sequence number. No writer comes close to it, and the sum of two such numbers doesn't overflow.</summary>
     public const ulong SeqMax = ulong.MaxValue / 2;
 
     private readonly SortedList<ulong, ulong> _vector = [];
     private readonly SortedSet<Dot> _cloud = [];
 
-    /// <summary>For each writer the number up to which all its writes were seen; ascending by writer.</summary>
+    /// <summary>
+    /// For each writer, the sequence number up to which all of its writes have been seen. The entries are sorted by writer.
+    /// </summary>
     public IReadOnlyDictionary<ulong, ulong> Vector => _vector;
 
-    /// <summary>Writes seen beyond a gap, ascending.</summary>
+    /// <summary>The writes that have been seen beyond a gap, in ascending order.</summary>
     public IReadOnlyCollection<Dot> Cloud => _cloud;
 
-    /// <summary>All whose writes were seen, some of them maybe twice.</summary>
+    /// <summary>All writers of which any write has been seen. The sequence can contain duplicates.</summary>
     public IEnumerable<ulong> Writers => _vector.Keys.Concat(_cloud.Select(static dot => dot.Writer));
 
-    /// <summary>How many writers there are without those of whom only writes beyond a gap were seen.</summary>
+    /// <summary>The number of writers in <see cref="Vector"/>. It excludes writers that appear only in <see cref="Cloud"/>.</summary>
     public int WriterCount => _vector.Count;
 
-    /// <summary>Rises whenever what was seen may have changed.</summary>
+    /// <summary>A counter that increases whenever the set may have changed.</summary>
     internal long Version { get; private set; }
 
-    /// <summary>True when nothing was seen.</summary>
+    /// <summary>True if no write has been seen.</summary>
     public bool IsEmpty => _vector.Count == 0 && _cloud.Count == 0;
 
-    /// <summary>The number up to which all writes of <paramref name="writerId"/> were seen; 0 when none.</summary>
+    /// <summary>Returns the sequence number up to which all writes of <paramref name="writerId"/> have been seen, or 0.</summary>
     public ulong SeenUpTo(ulong writerId) => _vector.TryGetValue(writerId, out var seen) ? seen : 0;
 
-    /// <summary>The highest write of <paramref name="writerId"/> seen, gaps or not; 0 when none.</summary>
+    /// <summary>Returns the highest sequence number seen of <paramref name="writerId"/>, even if it is beyond a gap, or 0.</summary>
     public ulong Highest(ulong writerId)
     {
         var highest = SeenUpTo(writerId);
@@ -62,10 +69,13 @@ public sealed class DotContext
         return highest;
     }
 
-    /// <summary>True when <paramref name="dot"/> was seen.</summary>
+    /// <summary>Returns true if <paramref name="dot"/> has been seen.</summary>
     public bool Contains(Dot dot) => dot.Seq <= SeenUpTo(dot.Writer) || _cloud.Contains(dot);
 
-    /// <summary>The seen writes in a row that end with <paramref name="last"/>. Empty unless that one lies beyond a gap.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="countMax"/> consecutive seen writes that end with <paramref name="last"/>. The range is empty unless
+    /// that write is beyond a gap.
+    /// </summary>
     internal WriteRange RangeBeyondGap(Dot last, int countMax)
     {
         var count = 0UL;
@@ -73,7 +83,7 @@ public sealed class DotContext
         return count == 0 ? default : new WriteRange(last.Seq - count + 1, last.Seq);
     }
 
-    /// <summary>Takes the next own dot of <paramref name="writerId"/> and marks it seen.</summary>
+    /// <summary>Allocates the next dot of the local writer <paramref name="writerId"/>, and marks it as seen.</summary>
     public Dot Next(ulong writerId)
     {
         Invariant.Holds(Highest(writerId) == SeenUpTo(writerId), "a writer's own writes have no gap");
@@ -83,7 +93,7 @@ public sealed class DotContext
         return dot;
     }
 
-    /// <summary>Forgets all: nothing counts as seen.</summary>
+    /// <summary>Empties the context, so that no write counts as seen.</summary>
     public void Clear()
     {
         _vector.Clear();
@@ -92,7 +102,8 @@ public sealed class DotContext
     }
 
     /// <summary>
-    /// Forgets a writer of whom nothing beyond <paramref name="upTo"/> was seen: its writes count as not seen, which is always safe. False when nothing changed.
+    /// Removes a writer, unless a write of it later than <paramref name="upTo"/> has been seen. Its writes then count as unseen, which is
+    /// always safe. Returns true if the context changed.
     /// </summary>
     public bool Retire(ulong writerId, ulong upTo)
     {
@@ -101,7 +112,7 @@ public sealed class DotContext
         return (_cloud.RemoveWhere(dot => dot.Writer == writerId) > 0) | _vector.Remove(writerId);
     }
 
-    /// <summary>A copy in which nothing of these writers was seen.</summary>
+    /// <summary>Returns a copy without the writes of these writers.</summary>
     public DotContext Without(IEnumerable<ulong> writerIds)
     {
         var copy = Clone();
@@ -109,13 +120,17 @@ public sealed class DotContext
         return copy;
     }
 
-    /// <summary>Marks one dot seen.</summary>
+    /// <summary>Marks one write as seen.</summary>
     public void Add(Dot dot) => AddRange(dot.Writer, dot.Seq, dot.Seq);
 
     /// <summary>
-    /// Marks the writes <paramref name="from"/> to <paramref name="to"/> (both included) of <paramref name="writerId"/> seen. A range beyond a
-    /// gap that does not fit <see cref="CloudMax"/>, one of a writer more than <see cref="WritersMax"/>, and one that passes <see cref="SeqMax"/>, changes nothing. False when nothing changed.
+    /// Marks the writes of <paramref name="writerId"/> with the numbers <paramref name="from"/> through <paramref name="to"/> as seen.
+    /// Returns true if the context changed.
     /// </summary>
+    /// <remarks>
+    /// The range is ignored if it is beyond a gap and doesn't fit within <see cref="CloudMax"/>, if it would add a writer beyond
+    /// <see cref="WritersMax"/>, or if it exceeds <see cref="SeqMax"/>.
+    /// </remarks>
     public bool AddRange(ulong writerId, ulong from, ulong to)
     {
         var seen = SeenUpTo(writerId);
@@ -128,7 +143,7 @@ public sealed class DotContext
         return isInflated;
     }
 
-    /// <summary>Adds all that <paramref name="other"/> has seen. True when that changed anything.</summary>
+    /// <summary>Adds all writes that <paramref name="other"/> has seen. Returns true if the context changed.</summary>
     public bool Merge(DotContext other)
     {
         var isInflated = false;
@@ -137,14 +152,14 @@ public sealed class DotContext
         return isInflated;
     }
 
-    /// <summary>True when everything <paramref name="other"/> saw was seen here too.</summary>
+    /// <summary>Returns true if this context contains every write that <paramref name="other"/> contains.</summary>
     public bool Covers(DotContext other) =>
         other._vector.All(entry => SeenUpTo(entry.Key) >= entry.Value) && other._cloud.All(Contains);
 
-    /// <summary>True when both have seen the same.</summary>
+    /// <summary>Returns true if both contexts contain the same writes.</summary>
     public bool SameAs(DotContext other) => _vector.SequenceEqual(other._vector) && _cloud.SetEquals(other._cloud);
 
-    /// <summary>An independent copy.</summary>
+    /// <summary>Returns an independent copy.</summary>
     public DotContext Clone()
     {
         var copy = UpToGaps();
@@ -152,7 +167,7 @@ public sealed class DotContext
         return copy;
     }
 
-    /// <summary>A copy without the writes beyond gaps.</summary>
+    /// <summary>Returns a copy without the writes beyond gaps.</summary>
     internal DotContext UpToGaps()
     {
         var copy = new DotContext();
@@ -160,7 +175,10 @@ public sealed class DotContext
         return copy;
     }
 
-    /// <summary>Writes the canonical form: [[writer, seq…], [writer, seq…]], both ascending.</summary>
+    /// <summary>
+    /// Writes the canonical form, <c>[[writer, seq, …], [writer, seq, …]]</c>: first the vector and then the cloud, both in ascending
+    /// order.
+    /// </summary>
     public void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(2);
@@ -170,7 +188,9 @@ public sealed class DotContext
         foreach (var dot in _cloud) { writer.Write(dot.Writer); writer.Write(dot.Seq); }
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>
+    /// Reads the form that <see cref="Write"/> writes. Throws <see cref="MessagePackSerializationException"/> for any other input.
+    /// </summary>
     public static DotContext Read(ref MessagePackReader reader)
     {
         var context = new DotContext();
@@ -215,6 +235,7 @@ public sealed class DotContext
         return length / 2;
     }
 
+    // Moves the writer's dots from the cloud into the vector, as far as no gap precedes them.
     private void Compact(ulong writerId)
     {
         var seen = SeenUpTo(writerId);

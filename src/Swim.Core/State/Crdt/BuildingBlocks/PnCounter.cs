@@ -3,16 +3,22 @@ using MessagePack;
 namespace Swim.Core.Crdt;
 
 /// <summary>
-/// A counter that goes up and down: for each writer what it added and what it took away in all, each a number that only grows. The
-/// value is the difference of the sums. Mutable, owned by one replica; a delta is a counter too. Merge takes the greater number of
-/// each writer and sign, so a writer must be one replica only. PN-Counter (Shapiro et al. 2011 section 3.1.3).
+/// A counter CRDT that can be incremented and decremented (the PN-Counter of Shapiro et al. 2011, section 3.1.3). Swim uses it to count the
+/// votes of <c>swim elect</c>. An instance is mutable and belongs to one replica, and a delta is also a counter.
 /// </summary>
+/// <remarks>
+/// For each writer, the counter stores the total added and the total subtracted, and both only grow. The value is the difference of their
+/// sums. A merge takes the maximum of each total, which is commutative, associative and idempotent. Two replicas must never share a writer
+/// ID, because the maximum would lose updates.
+/// </remarks>
 public sealed class PnCounter
 {
     private const int Fields = 3;
     private readonly SortedDictionary<ulong, Totals> _totals = [];
 
-    /// <summary>All that was added less all that was taken away. Exact, since a writer's totals are 64 bits and sums are 128.</summary>
+    /// <summary>
+    /// The total added minus the total subtracted. The value is exact, because each writer's totals have 64 bits and the sum has 128.
+    /// </summary>
     public Int128 Value
     {
         get
@@ -24,8 +30,8 @@ public sealed class PnCounter
     }
 
     /// <summary>
-    /// Adds <paramref name="amount"/>, which may be negative, in the name of <paramref name="writerId"/> and returns the delta: that writer's new
-    /// totals alone. Throws <see cref="OverflowException"/>, state unchanged, where a total would pass 64 bits.
+    /// Adds <paramref name="amount"/>, which can be negative, on behalf of <paramref name="writerId"/>. Returns a delta that contains only
+    /// that writer's new totals. If a total would exceed 64 bits, throws <see cref="OverflowException"/> and leaves the counter unchanged.
     /// </summary>
     public PnCounter Add(ulong writerId, long amount)
     {
@@ -39,7 +45,7 @@ public sealed class PnCounter
         return delta;
     }
 
-    /// <summary>Takes in <paramref name="other"/>, a state or a delta. True when that changed anything.</summary>
+    /// <summary>Merges another replica's state or delta. Returns true if this counter changed.</summary>
     public bool Merge(PnCounter other)
     {
         var isInflated = false;
@@ -55,10 +61,12 @@ public sealed class PnCounter
         return isInflated;
     }
 
-    /// <summary>True when every writer's totals are the same, which is more than an equal <see cref="Value"/>.</summary>
+    /// <summary>
+    /// Returns true if every writer has the same totals in both counters, which is stricter than an equal <see cref="Value"/>.
+    /// </summary>
     public bool SameAs(PnCounter other) => _totals.SequenceEqual(other._totals);
 
-    /// <summary>An independent copy.</summary>
+    /// <summary>Returns an independent copy.</summary>
     public PnCounter Clone()
     {
         var copy = new PnCounter();
@@ -66,7 +74,7 @@ public sealed class PnCounter
         return copy;
     }
 
-    /// <summary>Writes the canonical form: [writer, added, taken…], ascending by writer.</summary>
+    /// <summary>Writes the canonical form, <c>[writer, added, subtracted, …]</c>, sorted by writer.</summary>
     public void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(_totals.Count * Fields);
@@ -78,7 +86,9 @@ public sealed class PnCounter
         }
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>
+    /// Reads the form that <see cref="Write"/> writes. Throws <see cref="MessagePackSerializationException"/> for any other input.
+    /// </summary>
     public static PnCounter Read(ref MessagePackReader reader)
     {
         var counter = new PnCounter();

@@ -4,20 +4,36 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Crdt;
 
 /// <summary>
-/// The value of a task's status register. Merge takes the greater in one total order: generation, then rank (not terminal,
-/// FAILED or CANCELLED, SUCCEEDED), then for terminal values the EARLIEST stamp, lowest node, lowest attempt, and for the others
-/// attempt, state, LATEST stamp, node. A plain last-writer-wins register would let a late RUNNING or a fast clock undo a result.
+/// The replicated status of a task. When two replicas have different statuses, the greater one wins the merge. Time alone doesn't decide,
+/// because a late RUNNING status or a fast clock could then overwrite a result.
 /// </summary>
-/// <param name="Generation">Reopenings; a higher one always wins.</param>
-/// <param name="State">A written state: never <see cref="TaskState.Skipped"/>, never <see cref="TaskState.Pending"/> outside a new generation.</param>
-/// <param name="Attempt">From 1 within the generation.</param>
-/// <param name="Timestamp">When it was written, by the writer's clock.</param>
-/// <param name="Node">The writer.</param>
-/// <param name="Detail">The executor, the result or the failure; no part of the order before its bytes are.</param>
+/// <remarks>
+/// Statuses are compared by these criteria, until one differs:
+/// <list type="number">
+/// <item>The higher generation wins.</item>
+/// <item>The higher <see cref="Rank"/> wins: SUCCEEDED, then FAILED or CANCELLED, then any unfinished state.</item>
+/// <item>If both are finished, the earliest timestamp wins, then the lowest node ID, then the lowest attempt.</item>
+/// <item>If both are unfinished, the highest attempt wins, then the highest state, then the latest timestamp, then the highest node
+/// ID.</item>
+/// </list>
+/// </remarks>
+/// <param name="Generation">How many times the task has been reopened after it finished. A higher generation always wins.</param>
+/// <param name="State">
+/// The stored state. It is never <see cref="TaskState.Skipped"/>, and is <see cref="TaskState.Pending"/> only to start a new generation.
+/// </param>
+/// <param name="Attempt">The attempt's number within the generation, starting at 1.</param>
+/// <param name="Timestamp">When the status was written, by the writing node's clock.</param>
+/// <param name="Node">The node that wrote the status.</param>
+/// <param name="Detail">
+/// The executor, and the result or failure. It affects the order only through the cell's final comparison of bytes.
+/// </param>
 public sealed record TaskStatus(int Generation, TaskState State, int Attempt, HlcTimestamp Timestamp, NodeId Node, TaskStatusDetail Detail)
     : IComparable<TaskStatus>
 {
-    /// <summary>0 while not terminal, 1 for FAILED and CANCELLED, 2 for SUCCEEDED: an effect that happened is not hidden by a concurrent cancel.</summary>
+    /// <summary>
+    /// 0 for an unfinished task, 1 for FAILED and CANCELLED, and 2 for SUCCEEDED. Success ranks highest so that a concurrent cancellation
+    /// can't hide an effect that has happened.
+    /// </summary>
     public int Rank => State switch
     {
         TaskState.Succeeded => 2,
@@ -25,7 +41,7 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
         _ => 0,
     };
 
-    /// <summary>The total order up to the tie-break by canonical bytes, which the cell adds.</summary>
+    /// <summary>Compares two statuses in merge order. If they are equal here, their cells break the tie by dot and by bytes.</summary>
     public int CompareTo(TaskStatus? other)
     {
         if (other is null) return 1;
@@ -63,13 +79,16 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
     }
 }
 
-/// <summary>What a status says besides where the task stands; fields that do not apply are empty.</summary>
+/// <summary>The details of a <see cref="TaskStatus"/>. Fields that don't apply to the task's state have their default values.</summary>
 /// <param name="Executor">The node that runs or ran the attempt.</param>
-/// <param name="ExecutorEpoch">Its boot counter when the claim was granted: after a restart the claim is lost.</param>
-/// <param name="Result">The dot of the result element; default when there is none.</param>
-/// <param name="Failure">Why it failed or waits; <see cref="TaskFailure.None"/> where there is nothing to say.</param>
-/// <param name="RetryAtUnixMs">RETRY_WAIT: not before this wall time.</param>
-/// <param name="StartedUnixMs">By the executor's clock; shown only.</param>
+/// <param name="ExecutorEpoch">
+/// The executor's epoch (its startup counter) when the attempt was assigned. A different epoch means that the executor has restarted and
+/// lost the attempt.
+/// </param>
+/// <param name="Result">The dot of the cell that holds the result, or the default value if there is no result.</param>
+/// <param name="Failure">Why the task failed or is waiting for a retry, or <see cref="TaskFailure.None"/>.</param>
+/// <param name="RetryAtUnixMs">In the state RETRY_WAIT, the earliest wall-clock time of the next attempt.</param>
+/// <param name="StartedUnixMs">When the attempt started, by the executor's clock. It is for display.</param>
 public sealed record TaskStatusDetail(
     NodeId Executor,
     ulong ExecutorEpoch,
@@ -78,9 +97,11 @@ public sealed record TaskStatusDetail(
     long RetryAtUnixMs,
     long StartedUnixMs)
 {
-    /// <summary>Nothing to say.</summary>
+    /// <summary>The details in which no field is set.</summary>
     public static readonly TaskStatusDetail Empty = new(NodeId.None, 0, default, TaskFailure.None, 0, 0);
 
-    /// <summary>The fencing token of the attempt, where it runs or has failed; else 0. Never together with a result.</summary>
+    /// <summary>
+    /// The fencing token of an attempt that is running or has failed, and 0 otherwise. A status never has both a token and a result.
+    /// </summary>
     public ulong Token { get; init; }
 }

@@ -5,10 +5,14 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Crdt;
 
 /// <summary>
-/// The payload of a status cell: <c>[generation, state, attempt]</c>, followed by as many of executor, executor epoch, result
-/// writer, result seq, error code, error message, retryable, retry at, started at as are needed: trailing defaults are left out,
-/// so equal values have equal bytes. Stamp and node stand in the cell. A reader passes over fields beyond these: those of a later program.
+/// Serializes a <see cref="TaskStatus"/> as the MessagePack payload of a status cell. The timestamp and the node are stored in the cell,
+/// not in the payload.
 /// </summary>
+/// <remarks>
+/// The payload is <c>[generation, state, attempt, executor, executor epoch, result writer, result seq, error code, error message,
+/// retryable, retry at, started at]</c>. Trailing default values after <c>attempt</c> are omitted, so equal statuses have equal bytes. The
+/// reader ignores any further fields, which a later version may add.
+/// </remarks>
 public static class TaskStatusCodec
 {
     private const int FixedFields = 3;
@@ -24,7 +28,9 @@ public static class TaskStatusCodec
         for (var field = FixedFields; field < fields; field++) WriteField(ref writer, field, status.Detail);
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>
+    /// Reads the form that <see cref="Write"/> writes. Throws <see cref="MessagePackSerializationException"/> for any other input.
+    /// </summary>
     public static TaskStatus Read(ref MessagePackReader reader, HlcTimestamp stamp, NodeId node)
     {
         var fields = reader.ReadArrayHeader();
@@ -34,7 +40,7 @@ public static class TaskStatusCodec
         var attempt = reader.ReadInt32();
         if (generation < 0 || attempt < 0) throw new MessagePackSerializationException("Generation and attempt must not be negative.");
         var detail = fields == FixedFields ? TaskStatusDetail.Empty : ReadDetail(ref reader, fields);
-        // Token and result share a field. No write has the number 0.
+        // The token is stored in the field of the result's writer. No write has sequence number 0, so that value identifies a token.
         if (detail.Result is { Writer: not 0 and var token, Seq: 0 }) detail = detail with { Token = token, Result = default };
         return new TaskStatus(generation, state, attempt, stamp, node, detail);
     }

@@ -2,38 +2,38 @@ using MessagePack;
 
 namespace Swim.Core.Crdt;
 
-/// <summary>How two histories stand to each other.</summary>
+/// <summary>Describes how the histories of two version vectors are related.</summary>
 public enum Causality : byte
 {
-    /// <summary>The same events.</summary>
+    /// <summary>Both histories have the same events.</summary>
     Equal,
 
-    /// <summary>The other has all of these events and more.</summary>
+    /// <summary>The other history has all events of this history, and more.</summary>
     Before,
 
-    /// <summary>These are all of the other's events and more.</summary>
+    /// <summary>This history has all events of the other history, and more.</summary>
     After,
 
-    /// <summary>Each has an event that the other lacks.</summary>
+    /// <summary>Each history has an event that the other is missing.</summary>
     Concurrent,
 }
 
 /// <summary>
-/// For each writer how many of its events were seen, and with it the happens-before order of histories. Mutable, owned by one replica; a
-/// delta is a vector too. Merge takes the greater number of each writer. Version vectors (Parker et al. 1983). What may have gaps is
-/// a <see cref="DotContext"/>.
+/// A version vector (Parker et al. 1983), which counts the events seen of each writer and so defines the happens-before order of histories.
+/// A merge takes the maximum for each writer. An instance is mutable and belongs to one replica, and a delta is also a vector. For a
+/// history that can have gaps, use <see cref="DotContext"/>.
 /// </summary>
 public sealed class VersionVector
 {
     private readonly SortedDictionary<ulong, ulong> _seen = [];
 
-    /// <summary>The numbers seen, ascending by writer; never 0.</summary>
+    /// <summary>The number of events seen of each writer, sorted by writer. No value is 0.</summary>
     public IReadOnlyDictionary<ulong, ulong> Seen => _seen;
 
-    /// <summary>How many events of <paramref name="writerId"/> were seen.</summary>
+    /// <summary>Gets the number of events seen of <paramref name="writerId"/>.</summary>
     public ulong this[ulong writerId] => _seen.GetValueOrDefault(writerId);
 
-    /// <summary>Counts one event of <paramref name="writerId"/> and returns the delta: that writer's new number alone.</summary>
+    /// <summary>Counts one event of <paramref name="writerId"/>. Returns a delta that contains only that writer's new count.</summary>
     public VersionVector Increment(ulong writerId)
     {
         var delta = new VersionVector();
@@ -41,7 +41,7 @@ public sealed class VersionVector
         return delta;
     }
 
-    /// <summary>Adds all that <paramref name="other"/> has seen, a state or a delta. True when that changed anything.</summary>
+    /// <summary>Merges another replica's state or delta. Returns true if this vector changed.</summary>
     public bool Merge(VersionVector other)
     {
         var isInflated = false;
@@ -55,10 +55,10 @@ public sealed class VersionVector
         return isInflated;
     }
 
-    /// <summary>True when everything <paramref name="other"/> has seen was seen here too.</summary>
+    /// <summary>Returns true if this vector has seen every event that <paramref name="other"/> has seen.</summary>
     public bool Covers(VersionVector other) => other._seen.All(entry => this[entry.Key] >= entry.Value);
 
-    /// <summary>How this history stands to <paramref name="other"/>.</summary>
+    /// <summary>Returns how this history is related to <paramref name="other"/>.</summary>
     public Causality CompareTo(VersionVector other) => (Covers(other), other.Covers(this)) switch
     {
         (true, true) => Causality.Equal,
@@ -67,16 +67,16 @@ public sealed class VersionVector
         (false, false) => Causality.Concurrent,
     };
 
-    /// <summary>True when <paramref name="other"/> has all of this and more.</summary>
+    /// <summary>Returns true if <paramref name="other"/> has all events of this history, and more.</summary>
     public bool HappensBefore(VersionVector other) => CompareTo(other) == Causality.Before;
 
-    /// <summary>True when neither has all of the other.</summary>
+    /// <summary>Returns true if neither history contains the other.</summary>
     public bool IsConcurrentWith(VersionVector other) => CompareTo(other) == Causality.Concurrent;
 
-    /// <summary>True when both have seen the same.</summary>
+    /// <summary>Returns true if both vectors have seen the same events.</summary>
     public bool SameAs(VersionVector other) => _seen.SequenceEqual(other._seen);
 
-    /// <summary>An independent copy.</summary>
+    /// <summary>Returns an independent copy.</summary>
     public VersionVector Clone()
     {
         var copy = new VersionVector();
@@ -84,7 +84,7 @@ public sealed class VersionVector
         return copy;
     }
 
-    /// <summary>Writes the canonical form: [writer, number…], ascending by writer.</summary>
+    /// <summary>Writes the canonical form, <c>[writer, count, …]</c>, sorted by writer.</summary>
     public void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(_seen.Count * 2);
@@ -95,7 +95,9 @@ public sealed class VersionVector
         }
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote. Throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+    /// <summary>
+    /// Reads the form that <see cref="Write"/> writes. Throws <see cref="MessagePackSerializationException"/> for any other input.
+    /// </summary>
     public static VersionVector Read(ref MessagePackReader reader)
     {
         var vector = new VersionVector();
