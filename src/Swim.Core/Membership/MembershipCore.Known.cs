@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <content>What the node's other parts tell: of the members that are to be saved, and of the language.</content>
+/// <content>This part decides when the member list is saved to disk, and receives the cluster's language level.</content>
 public sealed partial class MembershipCore
 {
     private const int SavedAtOnceMax = 16;
@@ -11,10 +11,12 @@ public sealed partial class MembershipCore
     private int _savedDepartures;
     private HashSet<NodeId> _savedMembers = [];
 
-    /// <summary>The cluster uses that level of the workflow language: nodes below it do not join any more.</summary>
+    /// <summary>Records the cluster's language level. Nodes that don't support this level can no longer join.</summary>
     public void OnLevelRaised(int level) => _roster.Level = level;
 
-    /// <summary>The disk had no room for the last <see cref="PersistKnown"/>: another one follows a little later.</summary>
+    /// <summary>
+    /// Reports that the last <see cref="PersistKnown"/> failed because the disk was full. The core requests another save a little later.
+    /// </summary>
     public void OnKnownNotSaved(Now now, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -22,7 +24,8 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    // A member that has left does not say so again. In a small cluster, nobody else may be there to tell this node after a crash.
+    // Departures are saved immediately in a small cluster. A member that has left doesn't announce that again, and after a crash there may
+    // be no other node to report it.
     private void SaveDepartures(Outbox outbox)
     {
         if (!IsReady || _roster.Live.Count >= _options.FarewellPeers) return;
@@ -31,8 +34,8 @@ public sealed partial class MembershipCore
         _savedDepartures = departures;
     }
 
-    // A node that forgot its first peer in a crash would acknowledge work at the level k with its one disk. One that forgot most of the
-    // members would count a minority as a quorum. So in a small cluster, they are saved before the state core hears of them.
+    // In a small cluster, new members are saved before the state core learns of them. A node that forgot its first peer in a crash would
+    // acknowledge durability level K with a single disk. A node that forgot most members would count a minority as a quorum.
     private void SaveArrivals(Outbox outbox)
     {
         var isLarge = Math.Min(_savedMembers.Count, _roster.Live.Count) >= SavedAtOnceMax;

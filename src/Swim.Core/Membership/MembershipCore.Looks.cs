@@ -2,36 +2,38 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <content>What can be seen of membership from outside; nothing here changes it.</content>
+/// <content>This part has read-only properties for metrics and diagnostics.</content>
 public sealed partial class MembershipCore
 {
-    /// <summary>What was dropped, by reason.</summary>
+    /// <summary>Gets the counts of dropped inputs, by reason.</summary>
     public RejectCounts Rejects { get; } = new();
 
-    /// <summary>How far this node doubts itself, from 0 (not at all) to <see cref="SwimOptions.LocalHealthMax"/>; Lifeguard section IV.A.</summary>
+    /// <summary>
+    /// Gets the local health score (Lifeguard section IV.A), from 0 for a healthy node to <see cref="SwimOptions.LocalHealthMax"/>.
+    /// </summary>
     public int HealthScore => _roster.Health.Score;
 
-    /// <summary>Of 1,000 packets of membership, about how many get lost, by what the own probes show.</summary>
+    /// <summary>Gets the estimated packet loss per 1,000 membership packets, based on this node's probes.</summary>
     public int LossPerMille => _loss.PerMille;
 
-    /// <summary>How long a suspicion would last at least that began now; Lifeguard section IV.B.</summary>
+    /// <summary>Returns the minimum duration of a suspicion that starts now (Lifeguard section IV.B).</summary>
     public TimeSpan SuspicionMin(Now now) => _spread.SuspicionMin(LiveCount, now);
 
-    /// <summary>How the members answered last.</summary>
+    /// <summary>Gets the route by which each member last responded to a probe.</summary>
     public IReadOnlyList<PeerReach> Reach => _streams.Reach;
 
-    /// <summary>How far the members are that were measured, ascending by id.</summary>
+    /// <summary>Gets the measured round-trip time and the coordinate of each member, ordered by ID.</summary>
     public IReadOnlyList<PeerDistance> Distances => _roster.Distances.All;
 
-    /// <summary>How this node's membership fares.</summary>
+    /// <summary>Gets a snapshot of this node's membership metrics.</summary>
     public MembershipSnapshot Look => new(HealthScore, LossPerMille, _roster.SuspicionCount, NewsCount, _views.Mismatches, _roster.Distances.Own);
 
-    /// <summary>Packets that were sent, by kind.</summary>
+    /// <summary>Gets the counts of sent packets, by kind.</summary>
     public PacketCounts PacketsSent => _packets.Sent;
 
-    /// <summary>Packets that came and could be read, by kind.</summary>
+    /// <summary>Gets the counts of received valid packets, by kind.</summary>
     public PacketCounts PacketsReceived => _packets.Received;
 
-    /// <summary>How many members there is news of to spread.</summary>
+    /// <summary>Gets the number of members for which an update is waiting to be gossiped.</summary>
     public int NewsCount => _roster.News.Count;
 }

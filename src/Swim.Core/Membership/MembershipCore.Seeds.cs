@@ -3,13 +3,16 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <content>What the names of the seeds stand for, and what discovery finds.</content>
+/// <content>
+/// This part resolves the seed names and handles the results of discovery. They determine when a new node is ready, and which dead
+/// ephemeral members can be removed.
+/// </content>
 public sealed partial class MembershipCore
 {
-    /// <summary>True once another member has answered this node.</summary>
+    /// <summary>True once another member has responded to this node.</summary>
     internal bool HasJoined => _exchange.HasJoined;
 
-    /// <summary>The answer to <see cref="ListSeeds"/>; null where a name could not be resolved.</summary>
+    /// <summary>Handles the result of <see cref="ListSeeds"/>. The list is null if a name couldn't be resolved.</summary>
     public void OnSeedsListed(Now now, SeedList? list, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -20,7 +23,7 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>The host has found members at these gRPC addresses. Each is called once.</summary>
+    /// <summary>Starts one push-pull with each gRPC address at which the host's discovery has found a member.</summary>
     internal void OnDiscovered(Now now, IEnumerable<string> addresses, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -28,7 +31,7 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>The host has found that this node is the first of its cluster.</summary>
+    /// <summary>Makes the node ready, because the host has determined that it is the first node of its cluster.</summary>
     internal void Bootstrap(Now now, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -43,7 +46,8 @@ public sealed partial class MembershipCore
         else if (!wasWaiting) ListSeedsIfWanted(now, outbox);
     }
 
-    // One at a time: a name server that does not answer must not pile up questions, nor an old answer follow a newer one.
+    // Only one lookup runs at a time, so that requests don't pile up at an unresponsive name server and an old result can't follow a newer
+    // one.
     private void ListSeedsIfWanted(Now now, Outbox outbox)
     {
         if (_isListing || !(IsReady ? _dropped.TakeTurn(now) : _joining.MayServeAlone || _founding.IsWaiting)) return;

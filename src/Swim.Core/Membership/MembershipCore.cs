@@ -4,13 +4,43 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The membership of one node: SWIM (Das, Gupta, Motivala 2002) with suspicion, refutation and piggybacked rumours over UDP and
-/// push-pull over gRPC, as a deterministic state machine. Its one loop calls the inputs, each with the time and an
-/// <see cref="Outbox"/>, and does what the outbox asks. Remote input never throws; what cannot be used is dropped and counted.
+/// Tracks which members of the cluster are up, using the SWIM protocol (Das, Gupta, Motivala 2002) with the Lifeguard extensions. It is a
+/// deterministic state machine. The host calls each input method from one thread, with the current time and an <see cref="Outbox"/>, and
+/// then performs the actions in that outbox.
 /// </summary>
+/// <remarks>
+/// Each member has one record, with its epoch (start number), incarnation and state. See docs/internals/membership.md. The protocol has
+/// these steps:
+/// <list type="number">
+/// <item>Join. <c>ClusterJoiner</c> contacts the seeds, and <c>PushPullExchange</c> exchanges member lists with them over gRPC
+/// (<c>SendPushPull</c>). The node reports <c>Ready</c> once it may serve.</item>
+/// <item>Probe. In each protocol period, <c>FailureDetector.OnPeriod</c> sends a <c>Ping</c> to the next member over UDP, and expects an
+/// <c>Ack</c>.</item>
+/// <item>Probe indirectly. Without an ack, the detector pings again over UDP and gRPC, and sends <c>PingReq</c> to a few other members,
+/// which ping on its behalf.</item>
+/// <item>Suspect. If there is still no ack, <c>Roster.Suspect</c> marks the member as suspect, and <c>SuspicionTracker</c> starts a timer.
+/// Each node that confirms the suspicion shortens it.</item>
+/// <item>Refute. A member that learns that it is suspected raises its incarnation (<c>Roster.LearnOfSelf</c>), which overrides the
+/// suspicion on every node.</item>
+/// <item>Declare dead. If the timer expires first, <c>Roster.OnSuspicionTimer</c> marks the member as dead. Dead members are still pinged,
+/// so that a healed partition is noticed.</item>
+/// <item>Disseminate. <c>DisseminationQueue</c> piggybacks each changed record on pings, acks and <c>Gossip</c> packets, and
+/// <c>Roster.Learn</c> merges received records. A periodic push-pull delivers whatever gossip has missed.</item>
+/// <item>Publish. Each input that changes the member table ends with one <c>MembersChanged</c> output.</item>
+/// </list>
+/// <para>The invariants are:</para>
+/// <list type="bullet">
+/// <item>The records of a member are totally ordered, and the table always keeps the greater one. So nodes that have received the same
+/// records agree, whatever the order.</item>
+/// <item>Only a member itself raises its incarnation. A higher incarnation overrides both suspect and dead, whereas left is final within an
+/// epoch.</item>
+/// <item>A dead member stays in the table and on the hash ring. Only members that have left are ever deleted.</item>
+/// <item>Input from other nodes never throws. Input that can't be used is dropped and counted.</item>
+/// </list>
+/// </remarks>
 public sealed partial class MembershipCore
 {
-    // About so long a calm cluster waits for somebody to make news, whatever its size.
+    // If a stable cluster needs an update to measure gossip latency, some member creates one about this often, whatever the cluster's size.
     private const int QuietPeriods = 4;
 
     private readonly SwimOptions _options;
@@ -30,13 +60,17 @@ public sealed partial class MembershipCore
     private readonly DroppedMembers _dropped;
     private readonly ViewComparison _views;
     private readonly RingAgreement _agreement;
+
+    // This buffer is reused for the member records of the packet that is being handled.
     private readonly List<RecordView> _rumours = [];
     private long _publishedVersion;
     private bool _isStarted;
     private bool _isStopped;
     private bool _isListing;
 
-    /// <summary>A node that has not started. <paramref name="prng"/> is its own; options and setup must be valid.</summary>
+    /// <summary>
+    /// Initializes a node that hasn't started yet. The setup and the options must be valid, and <paramref name="prng"/> must not be shared.
+    /// </summary>
     public MembershipCore(MembershipSetup setup, SwimOptions options, Prng prng)
     {
         Invariant.Holds(setup.Id != NodeId.None && setup.Epoch > 0, "a node has an id and an epoch");
@@ -58,28 +92,28 @@ public sealed partial class MembershipCore
         _agreement = new RingAgreement(_roster);
     }
 
-    /// <summary>The members as this node sees them now.</summary>
+    /// <summary>Gets this node's current view of the members.</summary>
     public MembersSnapshot Members => _roster.Table.Snapshot();
 
-    /// <summary>Equal on two nodes that hold the same records: <see cref="MembersSnapshot.Fingerprint"/>.</summary>
+    /// <summary>Gets a hash that is equal on two nodes that have the same records. See <see cref="MembersSnapshot.Fingerprint"/>.</summary>
     public ulong Fingerprint => _roster.Table.Fingerprint;
 
-    /// <summary>How many members take part, this node included.</summary>
+    /// <summary>Gets the number of live members, including this node.</summary>
     public int LiveCount => _roster.LiveCount;
 
-    /// <summary>The own record.</summary>
+    /// <summary>Gets this node's own record.</summary>
     public MemberRecord Self => _roster.Own.Record;
 
-    /// <summary>True once <see cref="Ready"/> was given out.</summary>
+    /// <summary>Gets a value indicating whether the <see cref="Ready"/> output has been issued.</summary>
     public bool IsReady { get; private set; }
 
     /// <summary>
-    /// True when another member was found to know the own record as it is now: what it announced, as that it leaves, is heard. Also where nobody else is
-    /// known but those that left.
+    /// Gets a value indicating whether another member is known to have this node's current record, and so has received its latest
+    /// announcement, such as that it is leaving. It is also true if all other known members have left.
     /// </summary>
     public bool IsHeard => _views.IsHeard || (_roster.Live.Count == 0 && _roster.Dead.Count == 0);
 
-    /// <summary>Begins. Call once, before any other input.</summary>
+    /// <summary>Starts the protocol. Call it once, before any other input.</summary>
     public void Start(Now now, Outbox outbox)
     {
         Invariant.Holds(!_isStarted, "a node starts once");
@@ -93,7 +127,7 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>A UDP packet came. Its bytes are not kept.</summary>
+    /// <summary>Handles a UDP packet. The buffer isn't retained.</summary>
     public void OnDatagram(Now now, ReadOnlyMemory<byte> packet, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -102,7 +136,7 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>A timer set through the outbox is due, or late.</summary>
+    /// <summary>Handles a timer that was set through the outbox. The timer may be late.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -123,8 +157,8 @@ public sealed partial class MembershipCore
     }
 
     /// <summary>
-    /// Another node calls push-pull. Exactly one <see cref="AnswerPushPull"/> or <see cref="RefusePushPull"/> with
-    /// <paramref name="requestId"/> follows, in this call. The bytes are not kept.
+    /// Handles another node's push-pull request. The call outputs exactly one <see cref="AnswerPushPull"/> or <see cref="RefusePushPull"/>
+    /// with <paramref name="requestId"/>. The buffer isn't retained.
     /// </summary>
     public void OnPushPullRequest(Now now, ReadOnlyMemory<byte> body, long requestId, Outbox outbox)
     {
@@ -138,7 +172,10 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>The answer to <see cref="SendPushPull"/> at <paramref name="address"/>. A host that asked several may hand in each one's.</summary>
+    /// <summary>
+    /// Handles the response to a <see cref="SendPushPull"/> for <paramref name="address"/>. If the address resolved to several nodes, the
+    /// host may pass in the response of each.
+    /// </summary>
     public void OnPushPullReply(Now now, string address, ReadOnlyMemory<byte> body, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -146,7 +183,7 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>The call asked for by <see cref="SendPushPull"/> at <paramref name="address"/> failed or found nobody.</summary>
+    /// <summary>Reports that the <see cref="SendPushPull"/> for <paramref name="address"/> failed or reached no node.</summary>
     public void OnPushPullFailed(Now now, string address, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -155,8 +192,8 @@ public sealed partial class MembershipCore
     }
 
     /// <summary>
-    /// Another node pings over gRPC. Exactly one <see cref="AnswerPushPull"/> or <see cref="RefusePushPull"/> with
-    /// <paramref name="requestId"/> follows, in this call. The bytes are not kept.
+    /// Handles another node's ping over gRPC. The call outputs exactly one <see cref="AnswerPushPull"/> or <see cref="RefusePushPull"/>
+    /// with <paramref name="requestId"/>. The buffer isn't retained.
     /// </summary>
     public void OnStreamPing(Now now, ReadOnlyMemory<byte> body, long requestId, Outbox outbox)
     {
@@ -183,7 +220,7 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>The answer to a <see cref="SendStreamPing"/>. The bytes are not kept.</summary>
+    /// <summary>Handles the response to a <see cref="SendStreamPing"/>. The buffer isn't retained.</summary>
     public void OnStreamPong(Now now, ReadOnlyMemory<byte> body, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -198,7 +235,10 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>The connection to a member broke, as it does when its process ends: a reason to look at once, and none to think ill of it.</summary>
+    /// <summary>
+    /// Reports that the connection to a member has closed, as it does when the member's process ends. The member is probed immediately, but
+    /// isn't suspected for this alone.
+    /// </summary>
     public void OnConnectionLost(Now now, NodeId id, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
@@ -207,7 +247,8 @@ public sealed partial class MembershipCore
     }
 
     /// <summary>
-    /// The machine to which the ping with this number of a <see cref="SendStreamPing"/> went refused the connection: it runs, and the member's process does not.
+    /// Reports that the connection for the <see cref="SendStreamPing"/> with this sequence number was refused. That means that the member's
+    /// machine is running, but its process isn't.
     /// </summary>
     public void OnStreamRefused(Now now, ulong seq, Outbox outbox)
     {
@@ -217,8 +258,9 @@ public sealed partial class MembershipCore
     }
 
     /// <summary>
-    /// These members were removed, each up to an epoch; all that are known, each time. They count as left, whatever is said of them,
-    /// until they come back in a later life whose state began after that epoch (<see cref="MemberMeta.StateSince"/>).
+    /// Sets the members that were removed, each with the last epoch that its removal covers. Each call must list all known removals. A
+    /// removed member counts as left, whatever other nodes report, until it returns with new state that began after that epoch
+    /// (<see cref="MemberMeta.StateSince"/>).
     /// </summary>
     public void OnRemovals(Now now, IEnumerable<KeyValuePair<NodeId, ulong>> removals, Outbox outbox)
     {
@@ -227,7 +269,7 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
-    /// <summary>Announces other metadata; it must be valid. It takes effect everywhere as a new incarnation.</summary>
+    /// <summary>Announces new metadata for this node by raising its incarnation. The metadata must be valid.</summary>
     public void Announce(Now now, MemberMeta meta, Outbox outbox)
     {
         Invariant.Holds(!meta.Validate().Any(), "a node's metadata is valid");
@@ -235,28 +277,32 @@ public sealed partial class MembershipCore
         if (!Begin(now, outbox)) return;
         var wasDraining = Self.Meta.IsDraining;
         if (meta != Self.Meta) _roster.Become(Self with { Incarnation = Self.Incarnation + 1, Meta = meta }, now);
-        // The process may be killed before its drain is over, and its next life is to know that this was no crash.
+        // The list is saved now, because the process may be killed before it has drained. After a restart, the node must know that this
+        // wasn't a crash.
         if (IsReady && meta.IsDraining != wasDraining) outbox.Add(new PersistKnown(Members));
         if (meta.IsLeaving) PullFromSome(_options.FarewellPeers, now, outbox);
         Finish(now, outbox);
     }
 
-    /// <summary>Says that this node stops and keeps its place: the others hold it for dead until it starts again. Ends all its activity.</summary>
+    /// <summary>
+    /// Announces that this node is shutting down, and ends all activity. The node stays on the ring, and other nodes consider it dead until
+    /// it starts again.
+    /// </summary>
     public void Stop(Now now, Outbox outbox) => End(MemberState.Dead, now, outbox);
 
     /// <summary>
-    /// Says that this node leaves for good: it gives up its place. Ends all its activity. Where nobody hears it the others take it for dead and keep its place:
-    /// wait for <see cref="IsHeard"/> after announcing that it leaves.
+    /// Announces that this node leaves the cluster and the ring permanently, and ends all activity. If no peer receives this, the others
+    /// consider the node dead and keep it on the ring. So first announce that it is leaving, and wait for <see cref="IsHeard"/>.
     /// </summary>
     public void Leave(Now now, Outbox outbox) => End(MemberState.Left, now, outbox);
 
     private void End(MemberState state, Now now, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
-        // That it takes no tasks any more tells an orderly end from a death: what ran here was not what ended it.
+        // The draining flag distinguishes a graceful shutdown from a crash, so the tasks that ran here aren't blamed for it.
         _roster.Become(Self with { State = state, Incarnation = Self.Incarnation + 1, Meta = Self.Meta with { IsDraining = true } }, now);
         foreach (var peer in _roster.Live.Draw(_prng, _options.FarewellPeers)) _packets.Farewell(_roster.Table.Find(peer)!, outbox);
-        // Those that packets do not reach: nobody says it for this node once it is gone.
+        // Push-pull reaches the peers that UDP doesn't. This node can't repeat the announcement once it is gone.
         if (state == MemberState.Left) PullFromSome(_options.FarewellPeers, now, outbox);
         Publish(outbox);
         if (IsReady) outbox.Add(new PersistKnown(Members));
@@ -268,6 +314,7 @@ public sealed partial class MembershipCore
         foreach (var peer in _roster.Live.Draw(_prng, count)) _exchange.Begin(_roster.Table.Find(peer)!, now, outbox);
     }
 
+    // Every input starts here. It detects stalls and clock jumps, and returns false if the node has stopped.
     private bool Begin(Now now, Outbox outbox)
     {
         Invariant.Holds(_isStarted, "a node starts before its first input");
@@ -281,13 +328,14 @@ public sealed partial class MembershipCore
         return true;
     }
 
+    // Every input ends here. It starts the work that the input has made necessary, and publishes any change of the members.
     private void Finish(Now now, Outbox outbox)
     {
         if (!IsReady && _joining.HasGathered) OnGathered(now, outbox);
         _detector.OnChecks(now, outbox);
         _agreement.Settle();
         if (_roster.News.Count > 0 && _roster.Live.Count > 0) ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
-        // A new death shortens the wait for the next probe of the dead.
+        // A new death shortens the wait for the next probe of a dead member.
         if (_roster.Dead.Count > 0) _timers.ArmNoLater(MembershipTimer.DeadProbe, now.After(_detector.DeadProbeWait(now)), outbox);
         if (!Publish(outbox)) return;
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
@@ -333,6 +381,8 @@ public sealed partial class MembershipCore
         }
     }
 
+    // Merges the records of the current packet. The result says whether the sender's record of itself is outdated, and whether its record
+    // of this node differs from the real one. The ack must then include the current records.
     private (bool SenderIsBehind, bool SelfIsBehind) Learn(in SwimMessage message, Now now, Outbox outbox)
     {
         var (senderIsBehind, selfIsBehind) = (false, false);
@@ -372,7 +422,7 @@ public sealed partial class MembershipCore
             case MembershipTimer.Seeds:
                 ContactSeeds(now, outbox);
                 break;
-            // Of one that has never joined, or its next life would take itself for a member, and for the only one.
+            // A node that has never joined must not save its list. After a restart, it would consider itself the only member of a cluster.
             case MembershipTimer.Persist when IsReady:
                 outbox.Add(new PersistKnown(Members));
                 break;

@@ -3,97 +3,136 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>Send one packet by UDP; it may be lost, doubled or late.</summary>
-/// <param name="Host">Name or address, as the member announced it.</param>
-/// <param name="UdpPort">Its UDP port.</param>
-/// <param name="Packet">At most 1,400 bytes.</param>
+/// <summary>Tells the host to send one UDP packet. The packet may be lost, duplicated or delayed.</summary>
+/// <param name="Host">The host name or address that the member has announced.</param>
+/// <param name="UdpPort">The member's UDP port.</param>
+/// <param name="Packet">The packet, of at most 1,400 bytes.</param>
 public sealed record SendDatagram(string Host, int UdpPort, ReadOnlyMemory<byte> Packet) : Output;
 
 /// <summary>
-/// Call push-pull at <paramref name="Address"/> and hand the answer to <see cref="MembershipCore.OnPushPullReply"/> or the failure to
-/// <see cref="MembershipCore.OnPushPullFailed"/>, with the same address.
+/// Tells the host to call the push-pull method at <paramref name="Address"/>. The host must pass the response to
+/// <see cref="MembershipCore.OnPushPullReply"/>, or a failure to <see cref="MembershipCore.OnPushPullFailed"/>, with the same address.
 /// </summary>
-/// <param name="Address">Host and gRPC port, a member's or a seed's; the host resolves the name each time and may try all it resolves to.</param>
+/// <param name="Address">
+/// The host name and gRPC port of a member or seed. The name is resolved for each call, and all of its addresses may be tried.
+/// </param>
 /// <param name="Body">The request.</param>
 public sealed record SendPushPull(string Address, ReadOnlyMemory<byte> Body) : Output;
 
-/// <summary>Answer the push-pull request, or the ping over gRPC, that came with <paramref name="RequestId"/>.</summary>
+/// <summary>Tells the host to respond to the push-pull request or gRPC ping with this <paramref name="RequestId"/>.</summary>
 public sealed record AnswerPushPull(long RequestId, ReadOnlyMemory<byte> Body) : Output;
 
-/// <summary>End the push-pull request, or the ping over gRPC, that came with <paramref name="RequestId"/> with an error: it was dropped, nothing changed.</summary>
+/// <summary>
+/// Tells the host to fail the push-pull request or gRPC ping with this <paramref name="RequestId"/>. The request was dropped without
+/// changing anything.
+/// </summary>
 public sealed record RefusePushPull(long RequestId, RejectReason Reason) : Output;
 
-/// <summary>Something about the members changed; at most one in each call.</summary>
+/// <summary>Delivers a new snapshot after the member table has changed. Each input produces at most one.</summary>
 public sealed record MembersChanged(MembersSnapshot Snapshot) : Output;
 
-/// <summary>Save all known members, the dead too, so that a start without seeds finds the others: <see cref="KnownMembers"/> makes bytes of it.</summary>
+/// <summary>
+/// Tells the host to save all known members, including dead members, so that the node finds them after a restart even without seeds.
+/// <see cref="KnownMembers"/> encodes the snapshot.
+/// </summary>
 public sealed record PersistKnown(MembersSnapshot Snapshot) : Output;
 
-/// <summary>Save this as the own epoch: the peers knew of a higher one than the data directory did.</summary>
+/// <summary>
+/// Tells the host to save this value as the node's epoch, because the peers knew a higher epoch than the data directory had.
+/// </summary>
 public sealed record PersistEpoch(ulong Epoch) : Output;
 
 /// <summary>
-/// The others hold that this node left or was removed, which it did not say itself: nothing of its state may be used any more. The host
-/// sets its state aside and starts it anew, as a newcomer with the same id. Given again until that is so.
+/// Tells the host that other members consider this node to have left or been removed, although it never announced that. None of its state
+/// may be used anymore. The host must quarantine that state and restart the node as a new member with the same ID. The output is repeated
+/// until that has happened.
 /// </summary>
-/// <param name="Epoch">Up to which of its boot counters.</param>
+/// <param name="Epoch">The last epoch that the removal covers.</param>
 public sealed record DeclaredLeft(ulong Epoch) : Output;
 
-/// <summary>The node may serve: it has nobody to wait for, was a member before, or another member answered and enough are known. Once in a life.</summary>
+/// <summary>
+/// Tells the host that the node may serve requests. That is the case if it has no member to wait for, was a member before, or has received
+/// a response and knows enough members. It is issued once for each start.
+/// </summary>
 public sealed record Ready : Output;
 
-/// <summary>A member was seen for the first time, or came back with a new epoch.</summary>
+/// <summary>Reports that a member was seen for the first time, or has restarted with a new epoch.</summary>
 public sealed record MemberJoined(NodeId Id, string Name, ulong Epoch) : Notice;
 
-/// <summary>A member did not answer, or somebody said so.</summary>
+/// <summary>Reports that a member is suspected, because it didn't respond to this node or to another node.</summary>
 public sealed record MemberSuspected(NodeId Id, string Name, ulong Incarnation) : Notice;
 
-/// <summary>A member is held dead from now on.</summary>
+/// <summary>Reports that a member was declared dead.</summary>
 public sealed record MemberDied(NodeId Id, string Name, ulong Incarnation) : Notice;
 
-/// <summary>A member that was <paramref name="Was"/> (Suspect or Dead) answered with a higher incarnation.</summary>
+/// <summary>
+/// Reports that a member has refuted its state <paramref name="Was"/>, which is suspect or dead, with a higher incarnation.
+/// </summary>
 public sealed record MemberRefuted(NodeId Id, string Name, ulong Incarnation, MemberState Was) : Notice;
 
-/// <summary>A probe of a live member was answered <paramref name="Took"/> after its first ping, directly or through a helper. Not for people: one each period.</summary>
+/// <summary>
+/// Reports that a probe of a live member was answered, directly or through a helper, <paramref name="Took"/> after its first ping. It
+/// occurs in every period, so it is meant for metrics and not for the log.
+/// </summary>
 public sealed record ProbeAnswered(NodeId Id, TimeSpan Took) : Notice;
 
-/// <summary>A member answered a ping by UDP, itself and in time, after <paramref name="Took"/>. Not for people: one each period.</summary>
+/// <summary>
+/// Reports that a member answered a UDP ping directly and in time, after <paramref name="Took"/>. It occurs in every period, so it is meant
+/// for metrics and not for the log.
+/// </summary>
 public sealed record RoundTripMeasured(NodeId Id, TimeSpan Took) : Notice;
 
-/// <summary>A member left for good.</summary>
+/// <summary>Reports that a member has left permanently.</summary>
 public sealed record MemberLeft(NodeId Id, string Name) : Notice;
 
-/// <summary>A member was removed by an operator; it no longer counts, and is not shown.</summary>
+/// <summary>Reports that an operator has removed a member. The member no longer counts, and isn't shown.</summary>
 public sealed record MemberForgotten(NodeId Id, string Name, ulong Epoch) : Notice;
 
-/// <summary>Somebody held this node for <paramref name="Told"/>; it raised its incarnation.</summary>
+/// <summary>
+/// Reports that another node considered this node to be in the state <paramref name="Told"/>, and that this node raised its incarnation to
+/// refute that.
+/// </summary>
 public sealed record AccusationRefuted(MemberState Told, ulong Incarnation) : Notice;
 
-/// <summary>The peers knew a higher epoch of this node, or that it had left; it goes on with a new one.</summary>
+/// <summary>
+/// Reports that this node continues with a new epoch, because its peers knew a higher epoch or believed that it had left.
+/// </summary>
 public sealed record EpochAdopted(ulong Epoch) : Notice;
 
-/// <summary>Two processes use one node id, as after copying a data directory: one must be stopped and given a fresh directory.</summary>
+/// <summary>
+/// Reports that two processes use the same node ID, as happens after a data directory is copied. One of them must be stopped and given an
+/// empty directory.
+/// </summary>
 public sealed record IdentityConflict(NodeId Id, string Address, string OtherAddress) : Notice;
 
-/// <summary>The own loop was late by <paramref name="By"/>; suspicions that ran meanwhile start anew.</summary>
+/// <summary>Reports that the membership loop stalled for <paramref name="By"/>. The suspicions that were running start over.</summary>
 public sealed record LoopWasLate(TimeSpan By) : Notice;
 
-/// <summary>Wall time jumped by <paramref name="By"/> against monotonic time; suspicions that ran meanwhile start anew.</summary>
+/// <summary>
+/// Reports that the wall clock jumped by <paramref name="By"/> relative to the monotonic clock. The suspicions that were running start
+/// over.
+/// </summary>
 public sealed record ClocksJumped(TimeSpan By) : Notice;
 
-/// <summary>Nobody at all was heard of for <paramref name="For"/>: this node takes itself for deaf and accuses nobody for a while.</summary>
+/// <summary>
+/// Reports that this node has received nothing from any member for <paramref name="For"/>. It assumes that it is isolated, and suspects no
+/// member for a while.
+/// </summary>
 public sealed record HearsNobody(TimeSpan For) : Notice;
 
-/// <summary>A member seemed silent, or its suspicion had run out, and this node doubts itself: it looks again before it says so.</summary>
+/// <summary>
+/// Reports that this node postpones suspecting a member or declaring it dead, because the fault may be local. It checks again first.
+/// </summary>
 public sealed record VoteWithheld(NodeId Id, string Name, DoubtReason Reason) : Notice;
 
 /// <summary>
-/// A node speaks no version of the protocol that this one does. Where it is a member others watch it; where it was to be joined through it does not let this node in.
+/// Reports a node that supports none of this node's protocol versions. If that node is a member, other members monitor it. If it is a seed,
+/// this node can't join through it.
 /// </summary>
-/// <param name="Address">Its gRPC address.</param>
-/// <param name="Own">What this node speaks.</param>
-/// <param name="Theirs">What that one speaks.</param>
+/// <param name="Address">The other node's gRPC address.</param>
+/// <param name="Own">The versions that this node supports.</param>
+/// <param name="Theirs">The versions that the other node supports.</param>
 public sealed record NoCommonVersion(string Address, PacketVersions Own, PacketVersions Theirs) : Notice;
 
-/// <summary>Something was dropped; said at the 1st, 2nd, 4th, 8th… of each reason.</summary>
+/// <summary>Reports that an input was dropped. For each reason, it is issued for the 1st, 2nd, 4th, 8th occurrence and so on.</summary>
 public sealed record InputRejected(RejectReason Reason, long Count) : Notice;

@@ -2,67 +2,82 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>Who this node is and whom it knows when it starts.</summary>
+/// <summary>Specifies a node's identity and the members that it knows at startup. The host passes it to <c>MembershipCore</c>.</summary>
 public sealed record MembershipSetup
 {
     /// <summary>The default of <see cref="RemoveDeadAfter"/>.</summary>
     public static readonly TimeSpan UsualRemoveDeadAfter = TimeSpan.FromMinutes(2);
 
-    /// <summary>Its identity, from the data directory.</summary>
+    /// <summary>Gets the node's ID, from its data directory.</summary>
     public required NodeId Id { get; init; }
 
-    /// <summary>Its boot counter: persisted, and one more at every start. At least 1.</summary>
+    /// <summary>Gets the node's epoch, a saved counter that increases with each start. It must be at least 1.</summary>
     public required ulong Epoch { get; init; }
 
-    /// <summary>What it says of itself; must be valid.</summary>
+    /// <summary>Gets the metadata that the node announces about itself. It must be valid.</summary>
     public required MemberMeta Meta { get; init; }
 
-    /// <summary>Messages of other clusters are dropped.</summary>
+    /// <summary>Gets the cluster ID. Messages from other clusters are dropped.</summary>
     public required ulong ClusterId { get; init; }
 
-    /// <summary>gRPC addresses to join through: names may stand for many nodes, and for this one. Empty: nobody to wait for.</summary>
+    /// <summary>
+    /// Gets the gRPC addresses through which the node joins. A name may resolve to many nodes, including this one. Without seeds, the node
+    /// waits for no member.
+    /// </summary>
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
-    /// <summary>True where the host finds the other members: a new node then waits, even without seeds.</summary>
+    /// <summary>True if the host discovers other members. A new node then waits for them even without seeds.</summary>
     internal bool HasDiscovery { get; init; }
 
-    /// <summary>True where seeds or the host may lead to other members.</summary>
+    /// <summary>True if seeds or discovery may lead to other members.</summary>
     internal bool LooksForOthers => Seeds.Count > 0 || HasDiscovery;
 
-    /// <summary>True: ready at once though seeds are named; for the first node of a cluster.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the node is ready immediately even though it has seeds. Use it for the first node of a cluster.
+    /// </summary>
     public bool Bootstrap { get; init; }
 
     /// <summary>
-    /// A new node is ready only once it knows so many members, in any state and itself among them; with 1 also where the seeds stand for
-    /// nobody else. Default 0: as soon as another member has answered.
+    /// Gets the number of members, in any state and including itself, that a new node must know before it is ready. With 1, the node is
+    /// also ready if the seeds resolve only to itself. With the default of 0, it is ready as soon as another member has responded.
     /// </summary>
     public int InitialMembers { get; init; }
 
-    /// <summary>How long the seeds must not list a dead ephemeral member before an ephemeral node removes it: 2 minutes.</summary>
+    /// <summary>
+    /// Gets the time for which a dead ephemeral member must be absent from the seeds' addresses before an ephemeral node removes it. The
+    /// default is 2 minutes.
+    /// </summary>
     public TimeSpan RemoveDeadAfter { get; init; } = UsualRemoveDeadAfter;
 
-    /// <summary>True when the data directory was a member's before: ready at once.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the data directory already belonged to a member. Such a node is ready immediately.
+    /// </summary>
     public bool WasMember { get; init; }
 
-    /// <summary>The members saved in an earlier life, see <see cref="PersistKnown"/>; empty at the first start.</summary>
+    /// <summary>
+    /// Gets the members that were saved before the restart (see <see cref="PersistKnown"/>). The list is empty at the first start.
+    /// </summary>
     public IReadOnlyList<MemberRecord> Known { get; init; } = [];
 
-    /// <summary>The orderly stops that were saved with <see cref="Known"/>.</summary>
+    /// <summary>The graceful shutdowns that were saved with <see cref="Known"/>.</summary>
     internal StoppedEpochs StoppedEpochs { get; init; } = StoppedEpochs.None;
 
     /// <summary>
-    /// True if its last life left a cluster that went on. That cluster deletes without waiting for it, and would refuse old work that it
-    /// had accepted alone, so it has to join first. An ephemeral node may have left with the last copy of its data, and does not wait.
+    /// True if the node left a cluster that still had other members. That cluster deletes workflows without waiting for this node, and
+    /// would reject old work that the node accepted alone, so the node must join first. An ephemeral node doesn't wait, because it may have
+    /// left with the last copy of its data.
     /// </summary>
     internal bool HasLeft => Known.Any(member => member.Id == Id && member is { State: MemberState.Left, Meta.IsEphemeral: false })
         && Known.Any(static member => member.State != MemberState.Left);
 
-    /// <summary>Seals the packets it sends and opens those it gets; null: they go in plain, and sealed ones are dropped.</summary>
+    /// <summary>
+    /// Gets the object that encrypts and decrypts packets. If it is null, packets are sent unencrypted, and encrypted packets are dropped.
+    /// </summary>
     public IPacketSeal? Seal { get; init; }
 
     /// <summary>
-    /// For simulations: what all members hold long after they met, each Alive and this node among them. Cores of one process share it.
-    /// Null: nothing, as in any real node.
+    /// For simulations, the converged member table to start with, in which this node and all others are alive. The nodes of one process
+    /// share it. It is null in a real node.
     /// </summary>
     internal MembersSnapshot? Met { get; init; }
 }

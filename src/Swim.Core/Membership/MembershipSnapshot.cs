@@ -1,10 +1,10 @@
 namespace Swim.Core.Membership;
 
-/// <summary>How a node's membership fares at one moment.</summary>
-/// <param name="HealthScore">As <see cref="MembershipCore.HealthScore"/>.</param>
-/// <param name="LossPerMille">As <see cref="MembershipCore.LossPerMille"/>.</param>
-/// <param name="Suspicions">How many suspicions run.</param>
-/// <param name="News">How many members there is news of to spread.</param>
-/// <param name="ViewMismatches">How many answers came of members that held other records, since the start.</param>
-/// <param name="Coordinate">Where this node stands.</param>
+/// <summary>A snapshot of one node's membership metrics.</summary>
+/// <param name="HealthScore">The value of <see cref="MembershipCore.HealthScore"/>.</param>
+/// <param name="LossPerMille">The value of <see cref="MembershipCore.LossPerMille"/>.</param>
+/// <param name="Suspicions">The number of running suspicions.</param>
+/// <param name="News">The number of members for which an update is waiting to be gossiped.</param>
+/// <param name="ViewMismatches">The number of probe responses since startup whose sender had a different member table.</param>
+/// <param name="Coordinate">This node's network coordinate, from which round-trip times are estimated.</param>
 public sealed record MembershipSnapshot(int HealthScore, int LossPerMille, int Suspicions, int News, long ViewMismatches, Coordinate Coordinate);

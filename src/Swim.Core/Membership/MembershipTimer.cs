@@ -2,7 +2,10 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Membership;
 
-/// <summary>The kinds of <see cref="NodeTimer"/> of this core. The token of each is its due time, so a late one is recognised.</summary>
+/// <summary>
+/// The kinds of <see cref="NodeTimer"/> that <c>MembershipCore</c> sets. A timer's token is its due time, by which an outdated timer is
+/// recognized.
+/// </summary>
 internal enum MembershipTimer
 {
     /// <summary>Start the next probe.</summary>
@@ -11,25 +14,25 @@ internal enum MembershipTimer
     /// <summary>Send a round of gossip.</summary>
     Gossip,
 
-    /// <summary>No direct answer to the probe with this sequence number.</summary>
+    /// <summary>The probe with this sequence number got no direct response in time.</summary>
     ProbeDirect,
 
-    /// <summary>No indirect answer either.</summary>
+    /// <summary>The probe got no indirect response in time either.</summary>
     ProbeIndirect,
 
-    /// <summary>Tell who asked us to probe that there was no answer so far.</summary>
+    /// <summary>Tell the node that requested an indirect probe that the target hasn't responded yet.</summary>
     RelayNack,
 
-    /// <summary>Forget the probe with this sequence number.</summary>
+    /// <summary>Discard the probe with this sequence number.</summary>
     ProbeEnd,
 
-    /// <summary>The suspicion of this member ran out.</summary>
+    /// <summary>The suspicion of this member has expired.</summary>
     Suspicion,
 
-    /// <summary>Probe one of the dead.</summary>
+    /// <summary>Probe a dead member.</summary>
     DeadProbe,
 
-    /// <summary>Push-pull with a random member.</summary>
+    /// <summary>Start a push-pull with a random member.</summary>
     PushPull,
 
     /// <summary>Contact seeds.</summary>

@@ -2,28 +2,31 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Membership;
 
-/// <summary>The timers of which at most one is awaited per kind. Arming again makes the earlier one stale.</summary>
+/// <summary>
+/// Tracks the membership timers of which only one of each kind may be pending. Timers can't be cancelled, so setting a timer again makes
+/// the earlier timer stale, and that timer is ignored when it fires.
+/// </summary>
 internal sealed class SingleTimers
 {
     private readonly long?[] _due = new long?[Enum.GetValues<MembershipTimer>().Length + 1];
 
-    /// <summary>True while one of this kind is awaited.</summary>
+    /// <summary>Returns true if a timer of this kind is pending.</summary>
     public bool IsArmed(MembershipTimer kind) => _due[(int)kind] is not null;
 
-    /// <summary>Awaits one at <paramref name="dueTicks"/>.</summary>
+    /// <summary>Sets the timer for <paramref name="dueTicks"/>, replacing any pending timer of this kind.</summary>
     public void Arm(MembershipTimer kind, long dueTicks, Outbox outbox)
     {
         _due[(int)kind] = dueTicks;
         outbox.SetTimer(new NodeTimer((int)kind, 0, dueTicks), dueTicks);
     }
 
-    /// <summary>Awaits one at <paramref name="dueTicks"/> unless an earlier one is awaited already.</summary>
+    /// <summary>Sets the timer for <paramref name="dueTicks"/>, unless it is already due by then.</summary>
     public void ArmNoLater(MembershipTimer kind, long dueTicks, Outbox outbox)
     {
         if (_due[(int)kind] is not { } due || due > dueTicks) Arm(kind, dueTicks, outbox);
     }
 
-    /// <summary>Ends the wait if <paramref name="timer"/> is the one awaited; false when it is stale.</summary>
+    /// <summary>Marks <paramref name="timer"/> as fired. Returns false if it is stale.</summary>
     public bool TryTake(NodeTimer timer)
     {
         if (_due[timer.Kind] != timer.Token) return false;

@@ -195,7 +195,7 @@ public sealed record SwimOptions
         TellsCoordinates = false,
     };
 
-    /// <summary>The most that any count may be. A host whose members have short records can raise it.</summary>
+    /// <summary>The upper limit for all counts. A host whose member records are short can raise it.</summary>
     internal int CountLimit { get; init; } = CountMax;
 
     /// <summary>Validates the options.</summary>
@@ -232,7 +232,9 @@ public sealed record SwimOptions
     public TimeSpan SuspicionTimeout(int members, int confirmations, TimeSpan penalty = default) =>
         SuspicionTimeout(SuspicionTimeout(members) + penalty, members, confirmations);
 
-    /// <summary>The same for a suspicion that lasts <paramref name="min"/> at least.</summary>
+    /// <summary>
+    /// Returns the duration of a suspicion whose minimum duration is <paramref name="min"/>, after the specified number of confirmations.
+    /// </summary>
     internal TimeSpan SuspicionTimeout(TimeSpan min, int members, int confirmations)
     {
         var enough = ConfirmationsEnough(members);
@@ -262,7 +264,7 @@ public sealed record SwimOptions
     public int RetransmitBudget(int members) =>
         Math.Max(RetransmitMin, RetransmitFactor * (32 - int.LeadingZeroCount(members)));
 
-    // So many records at their longest still fit into one push-pull body; no other count comes near it.
+    // This many member records of the maximum size still fit in one push-pull message. No other count comes close to this limit.
     private const int CountMax = 5_000;
 
     private IEnumerable<(string Name, TimeSpan Duration)> Durations() =>

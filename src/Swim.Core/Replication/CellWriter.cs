@@ -5,17 +5,20 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication;
 
-/// <summary>Writes cells in this node's name. A part of the core that does not have it writes none.</summary>
+/// <summary>
+/// Writes cells, the units of replicated state, on behalf of this node. It gives each write this node's ID and a timestamp from the hybrid
+/// logical clock. Components that don't receive a <c>CellWriter</c> can't write.
+/// </summary>
 internal class CellWriter(ReplicaCall call, CellStore store)
 {
-    /// <summary>Whether the owners have memory for more.</summary>
+    /// <summary>Tells whether the owners of a bucket have enough memory for more data.</summary>
     public MemoryRoom Memory { get; } = new(call, store);
 
     protected ReplicaCall Call => call;
 
     protected CellStore Store => store;
 
-    /// <summary>The stamp of the next write.</summary>
+    /// <summary>Advances the hybrid logical clock, and returns the timestamp for the next write.</summary>
     public HlcTimestamp Tick() => store.Clock.Tick(call.Now);
 
     /// <inheritdoc cref="HybridLogicalClock.TimeOf"/>
@@ -25,7 +28,7 @@ internal class CellWriter(ReplicaCall call, CellStore store)
 
     public Dot Write(HlcTimestamp stamp, CellKey key, byte[] payload) => store.Write(call.Self, stamp, key, payload);
 
-    /// <summary>Writes a cell of the system bucket.</summary>
+    /// <summary>Writes a cell to the system bucket, which holds cluster-wide state.</summary>
     public void WriteSystem(CellKey key, byte[] payload)
     {
         var stamp = Tick();

@@ -5,7 +5,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
-/// <summary>The bytes of the messages about clocks.</summary>
+/// <summary>
+/// Defines the wire format of the messages that <c>ClockMonitor</c> uses to compare clocks. Fields that are added with <c>Then</c> are
+/// optional, and are sent only to nodes of the given language level.
+/// </summary>
 internal static class ClockCodec
 {
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
@@ -30,7 +33,7 @@ internal static class ClockCodec
                 static (ref to, tell) => to.Write(tell.StepMs),
                 static (ref from, tell) => tell with { StepMs = ReadMs(ref from) }));
 
-        // Every release takes a clock that is off by one millisecond for a full disk.
+        // A full disk is encoded as a clock that is off by one millisecond, which every release understands.
         table.Add(MessageType.ClockOff, new WireForm<ClockOff>(
             1,
             static (ref to, off) => to.Write(off is { ByMs: 0, IsDiskFull: true } ? ClockOff.StandsStill : off.ByMs),
@@ -42,7 +45,7 @@ internal static class ClockCodec
             static (ref from) => new(ReadMs(ref from))));
     }
 
-    // Far beyond any clock, and sums of two do not overflow.
+    // The limit is far beyond any real time, and it keeps the sum of two values from overflowing.
     private static long ReadMs(ref MessagePackReader reader) => reader.ReadInt64() is > -(1L << 50) and < 1L << 50 and var ms
         ? ms
         : throw new MessagePackSerializationException("A time is out of range.");

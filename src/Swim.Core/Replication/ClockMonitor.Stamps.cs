@@ -3,7 +3,10 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Replication;
 
-/// <content>Judges this node's stamps, which stay ahead after a clock that was ahead has been corrected.</content>
+/// <content>
+/// This part detects that the node's own timestamps are in the future. The hybrid logical clock never goes back, so timestamps stay ahead
+/// even after a fast clock has been corrected.
+/// </content>
 internal sealed partial class ClockMonitor
 {
     private static readonly Refused StampsRefusal = new(
@@ -11,13 +14,16 @@ internal sealed partial class ClockMonitor
         "CLOCK_OFF",
         "This node's data has timestamps in the future; it accepts no writes. Use another node, or stop it and run 'swim log restamp'.");
 
-    /// <summary>The clock that stamps this node's writes.</summary>
+    /// <summary>The clock that supplies the timestamps of this node's writes.</summary>
     public HybridLogicalClock Stamps { get; init; } = new();
 
-    /// <summary>How far the latest stamp is ahead, where that is too far for others to take it and the clock is not off; else 0.</summary>
+    /// <summary>
+    /// How far the latest timestamp is in the future, if that is too far for other nodes to accept. Otherwise 0. It is also 0 while the
+    /// clock itself is off.
+    /// </summary>
     public long StampsAheadMs { get; private set; }
 
-    /// <summary>True while the stamps are ahead and another member is up. A node that is alone goes on working.</summary>
+    /// <summary>True while this node's timestamps are too far ahead and another member is up. A node that is alone keeps working.</summary>
     public bool AreStampsRefused { get; private set; }
 
     private void JudgeStamps()
@@ -32,7 +38,8 @@ internal sealed partial class ClockMonitor
         Say();
     }
 
-    // This node's clock and the peers' must both say so, since either may be behind. If all peers refuse, their word is enough.
+    // Timestamps count as ahead only by both the local clock and the peers' median clock, because either of them may be slow. If all live
+    // peers reject this node's writes, the peers' clocks alone decide.
     private long MeasureStamps()
     {
         var byOwnMs = Stamps.Last.PhysicalMs - call.Now.WallMs;
@@ -44,7 +51,7 @@ internal sealed partial class ClockMonitor
 }
 
 /// <summary>
-/// This node's latest stamp is <paramref name="ByMs"/> ahead of the time; 0: it no longer is. Where the stamps
-/// <paramref name="AreRefused"/> by other members, it originates nothing.
+/// Reports that this node's latest timestamp is <paramref name="ByMs"/> milliseconds in the future. Zero means that the problem is over. If
+/// <paramref name="AreRefused"/> is true, other members reject the timestamps, so this node accepts no writes.
 /// </summary>
 internal sealed record StampsAreAhead(long ByMs, bool AreRefused) : Notice;

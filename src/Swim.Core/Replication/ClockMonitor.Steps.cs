@@ -3,32 +3,39 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Replication;
 
-/// <content>Decides whether a step of the wall clock is followed. Design: docs/internals/execution.md.</content>
+/// <content>
+/// This part decides whether to follow a step, which is a sudden change of the machine's wall clock. The node's own time ignores a step
+/// until most peers confirm it. The node then jumps forward, or it slews back by slowing its time down. See docs/internals/execution.md.
+/// </content>
 internal sealed partial class ClockMonitor
 {
-    // It is taken back in each tick of 100 ms, so that a lease of 10 s grows by no more than 100 ms.
+    // Slewing takes back this much on each tick of 100 ms, so that a lease of 10 seconds grows by at most 100 ms.
     private const long SlewMs = 1;
 
-    // A node that slews waits for the others when it is so far behind them.
+    // A slewing node pauses when it is this far behind its peers, so that they can catch up.
     private const long SlewLeadMs = 100;
 
+    // A node without samples from any peer follows a step on its own after this time.
     private static readonly TimeSpan StepHold = TimeSpan.FromSeconds(10);
 
     private long? _steppedSince;
     private bool _isSlewing;
 
-    // A clock that is off has jumped by so much since OffByMs was measured.
+    // How far the clock has jumped since `OffByMs` was measured. It is 0 unless the clock is off.
     private long _unjudgedJumpMs;
 
-    /// <summary>How far the wall clock was set back, unless the other members say that only this machine's clock is wrong.</summary>
+    /// <summary>
+    /// How far the wall clock was set back. It is 0 if the peers' clocks show that only this machine's clock has changed.
+    /// </summary>
     public long AgreedSetBackMs => call.Now.SetBackMs > 0 && (_samples.Count == 0 || IsStepAgreed) ? call.Now.SetBackMs : 0;
 
+    // The step that the node hasn't followed yet. It is negative for a step back, and 0 if there is none.
     private long StepMs => call.Now.SteppedMs - call.Now.SetBackMs;
 
-    // A peer agrees if it runs on the new time, or if its own wall clock has made the same step.
+    // A peer confirms the step if it already runs on the new time, or if its own wall clock has made the same step.
     private bool IsStepAgreed => MostSay(sample => IsNearStep(sample.OffsetMs) || IsNearStep(sample.OffsetMs + sample.StepMs));
 
-    // A peer that is about to follow a step to this node's time is no reason for doubt.
+    // A peer that is about to follow a step to this node's time counts as having no offset.
     private static long OffsetOf(Sample sample) =>
         sample.StepMs > 0 && Math.Abs(sample.OffsetMs + sample.StepMs) <= OffMs ? 0 : sample.OffsetMs;
 
@@ -36,7 +43,7 @@ internal sealed partial class ClockMonitor
 
     private bool MostSay(Func<Sample, bool> says) => 2 * _samples.Values.Count(says) > _samples.Count;
 
-    // What was asked before the step is as good: offsets are against the clock that did not follow.
+    // Samples from before the step stay valid, because offsets are measured against the node's own time, which hasn't followed the step.
     private void FollowStep()
     {
         if (TryJoinSlew()) return;
@@ -60,7 +67,8 @@ internal sealed partial class ClockMonitor
         else if (isAlone || IsStepAgreed) Jump(new FollowClockStep());
     }
 
-    // A node that starts while the others slew has the right time, but would be off until they have reached it.
+    // A node that starts while its peers are slewing has the correct time, but would count as off until they reach that time. It therefore
+    // adopts their lead and slews with them.
     private bool TryJoinSlew()
     {
         if (OffByMs is >= 0 or < -HybridLogicalClock.HoldAheadMs || StepMs > 0) return false;
@@ -72,7 +80,8 @@ internal sealed partial class ClockMonitor
         return true;
     }
 
-    // Slewing keeps the stamps from lying in the future. That is of no use where the others hold them back already.
+    // Slewing is preferred, because a jump back leaves this node's timestamps in the future. The node jumps only if the step corrects a
+    // clock that was ahead, or if the peers are already on the new time. In both cases the peers delay or reject its timestamps anyway.
     private void FollowBack(bool isOnlyMember)
     {
         var isCorrected = OffByMs > 0 ? IsStepAgreed : AheadMs > 0 && MostSay(sample => IsNearStep(sample.OffsetMs));
@@ -82,7 +91,8 @@ internal sealed partial class ClockMonitor
         else if (isOnlyMember || (IsStepAgreed && MostSay(static sample => sample.OffsetMs <= SlewLeadMs))) Slew();
     }
 
-    // No answer comes that could end the verdict. It stands until the clock has made up the difference, or the last other member is gone.
+    // Without a live peer, no response can show that the clock is correct again. The clock counts as off until it has jumped by the
+    // measured difference, or until the last other member has left.
     private void JudgeAlone()
     {
         if (OffByMs == 0 || call.Placement.LivePeers.Any()) return;
@@ -109,14 +119,22 @@ internal sealed partial class ClockMonitor
     }
 }
 
-/// <summary>The wall clock's step forward is right: the host's <see cref="PhysicalClock"/> is to follow it.</summary>
+/// <summary>
+/// Tells the host that the wall clock's step forward is correct, and that its <see cref="PhysicalClock"/> must follow it.
+/// </summary>
 public sealed record FollowClockStep : Output;
 
-/// <summary>The wall clock's step back is right: the host's <see cref="PhysicalClock"/> is to follow up to so much of it.</summary>
+/// <summary>
+/// Tells the host that the wall clock's step back is correct, and that its <see cref="PhysicalClock"/> must follow up to <c>MostMs</c> of
+/// it.
+/// </summary>
 internal sealed record TakeClockBack(long MostMs) : Output;
 
-/// <summary>The others still slew: the host's <see cref="PhysicalClock"/> is to be as far ahead of the wall clock as theirs.</summary>
+/// <summary>
+/// Tells the host that the peers are still slewing, and that its <see cref="PhysicalClock"/> must run <c>AheadMs</c> ahead of the wall
+/// clock, as theirs do.
+/// </summary>
 internal sealed record JoinSlew(long AheadMs) : Output;
 
-/// <summary>The wall clock was set back by so much, and this node's time runs slower until they agree.</summary>
+/// <summary>Reports that the wall clock was set back by <c>ByMs</c>, and that this node's time runs slower until the two agree.</summary>
 internal sealed record ClockWasSetBack(long ByMs) : Notice;

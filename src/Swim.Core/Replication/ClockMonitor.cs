@@ -6,16 +6,17 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Compares this node's clock with its peers', by asking some of them (Cristian 1989, "Probabilistic Clock Synchronization": their time lies
-/// within half the round trip). While it is off their median by more than <see cref="OffMs"/> this node originates nothing and says so, and others
-/// plan for it; it merges and answers reads. Most of its peers also decide whether a step of its wall clock is right.
+/// Detects whether this node's clock is wrong by comparing it with the clocks of some peers (Cristian 1989, "Probabilistic Clock
+/// Synchronization"). The clock is "off" while it differs from their median by more than <see cref="OffMs"/>. The node then writes nothing
+/// and tells its peers to plan in its place, but it still merges their writes and serves reads. The same samples decide whether a step of
+/// the wall clock is followed.
 /// </summary>
 internal sealed partial class ClockMonitor(ReplicaCall call)
 {
-    /// <summary>A clock further from the median than this is off: 500 ms, as far ahead as a stamp may be.</summary>
+    /// <summary>The maximum difference from the peers' median time: 500 ms. A received timestamp may be ahead by the same amount.</summary>
     public const long OffMs = HybridLogicalClock.AcceptAheadMs;
 
-    /// <summary>How many peers are asked at once.</summary>
+    /// <summary>The maximum number of peers that are polled at once.</summary>
     public const int AskedMax = 8;
 
     private static readonly Refused OffRefusal = new(
@@ -32,41 +33,60 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
     private readonly SortedDictionary<NodeId, Sample> _samples = [];
     private readonly SortedDictionary<NodeId, long> _othersOff = [];
     private readonly SortedDictionary<NodeId, long> _refusedBy = [];
+
+    // The peers whose responses the first evaluation waits for.
     private SortedSet<NodeId> _awaited = [];
     private long _judgeBy, _askAt;
     private bool _wasRight;
 
+    /// <summary>
+    /// One measurement of a peer's clock. <c>OffsetMs</c> is the peer's time minus this node's time. The other values are those of its
+    /// <c>ClockTell</c>.
+    /// </summary>
     private readonly record struct Sample(long OffsetMs, bool IsRight, long AtTicks, long StepMs);
 
-    /// <summary>How far this clock is ahead of the others', in milliseconds, while it is off; behind where negative; 0 while it is not off.</summary>
+    /// <summary>
+    /// How far this node's clock is ahead of its peers' clocks, or negative if it is behind. It is 0 unless the clock is off.
+    /// </summary>
     public long OffByMs { get; private set; }
 
-    /// <summary>True once this node's clock was compared with the others', or there was nobody to ask.</summary>
+    /// <summary>True once the clock has been compared with the peers' clocks, or there was no peer to compare it with.</summary>
     public bool IsJudged { get; private set; }
 
-    /// <summary>The time of the input by the others' clocks. Stamps are judged by it, so merging goes on while this clock is off.</summary>
+    /// <summary>
+    /// The time of the current input according to the peers' clocks. Received timestamps are checked against it, so that merging continues
+    /// while the local clock is off.
+    /// </summary>
     public Now SharedNow => SharedTime(call.Now);
 
-    /// <summary>How many members refused what this node wrote, in the last minute, since its stamps were too far ahead of their clocks.</summary>
+    /// <summary>
+    /// The number of peers that have rejected this node's writes in the last minute, because the timestamps were too far ahead.
+    /// </summary>
     public int RefusedBy => _refusedBy.Count;
 
-    /// <summary>True once the clock was compared, or there was nobody to ask, and while it is not off and its stamps are not refused.</summary>
+    /// <summary>True if the clock has been evaluated and isn't off, and the peers don't reject this node's timestamps.</summary>
     public bool AcceptsWrites => IsJudged && AheadMs == 0;
 
-    /// <summary>What a command that would write is told while the clock is off, or the stamps are refused.</summary>
+    /// <summary>The reply to a command that would write while the clock is off or the timestamps are rejected.</summary>
     public Refused Refusal => AreStampsRefused ? StampsRefusal : OffRefusal;
 
-    // What the others are told: to them, stamps that are ahead are the same as a clock that is.
+    // This is the value that is announced to peers. To them, timestamps that are ahead are the same as a clock that is ahead.
     private long AheadMs => AreStampsRefused ? StampsAheadMs : OffByMs;
 
-    /// <summary>The members that originate nothing, as they say themselves, with this node where it does not: its clock is off, or its disk full.</summary>
+    /// <summary>
+    /// The members that can't write, because their clock is off or their disk is full. It has the peers that have announced this, and this
+    /// node if the same applies to it.
+    /// </summary>
     public IEnumerable<NodeId> Off => AheadMs == 0 && !call.IsDiskFull ? _othersOff.Keys : _othersOff.Keys.Append(call.Self);
 
-    /// <summary>That time by the others' clocks. A jump counts once the host has made it, so that no step is left.</summary>
+    /// <summary>
+    /// Converts a local time to the peers' time. A requested jump is subtracted only after the host has made it, which is when no step
+    /// remains.
+    /// </summary>
     public Now SharedTime(Now now) =>
         now with { WallMs = now.WallMs - OffByMs - (now is { SteppedMs: 0, SetBackMs: 0 } ? _unjudgedJumpMs : 0) };
 
-    /// <summary>The node begins to take part.</summary>
+    /// <summary>Sends the first time requests when the node joins the cluster.</summary>
     public void Begin()
     {
         _judgeBy = call.Now.After(call.Settings.ReadyTimeout);
@@ -74,35 +94,40 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         if (_awaited.Count == 0) Judge();
     }
 
-    /// <summary>All exchanges that the node waited for are over: whoever could tell the time has told it.</summary>
+    /// <summary>
+    /// Evaluates the clock with the samples received so far. It is called when the startup repairs are over, by which time every reachable
+    /// peer has responded.
+    /// </summary>
     public void EndWait()
     {
         if (!IsJudged) Judge();
     }
 
-    /// <summary>A peer asks for the time.</summary>
     public void OnAsk(NodeId from, ClockAsk ask)
     {
         call.Send(from, new ClockTell(ask.AskedTicks, call.Now.WallMs, IsJudged && OffByMs == 0) { StepMs = StepMs });
     }
 
-    /// <summary>A peer told the time; true when that changed what <see cref="AcceptsWrites"/> or <see cref="Off"/> says.</summary>
+    /// <summary>Records a sample of a peer's clock. Returns true if <see cref="AcceptsWrites"/> or <see cref="Off"/> has changed.</summary>
     public bool OnTell(NodeId from, ClockTell tell)
     {
         var before = (AcceptsWrites, AheadMs == 0);
         var roundTrip = call.Now.Since(tell.AskedTicks);
         _awaited.Remove(from);
+
+        // The peer read its clock at some point during the round trip, so the estimate is accurate to half of the round trip.
         var doubtMs = (long)roundTrip.TotalMilliseconds / 2;
         var offsetMs = tell.WallMs + doubtMs - call.Now.WallMs;
-        // On a busy machine all answers are slow. One still counts if its delay cannot explain the difference.
+        // On a busy machine, all responses are slow. A slow response still counts if its delay can't explain the difference.
         if (roundTrip >= TimeSpan.Zero && (roundTrip <= RoundTripMax || offsetMs > OffMs + doubtMs || offsetMs < -OffMs - doubtMs))
             _samples[from] = new Sample(offsetMs, tell.IsRight, call.Now.Ticks, tell.StepMs);
-        // While most agree on a step forward, some have followed it already and others are about to.
+        // The evaluation is postponed while most peers confirm a step forward, because some have followed the step already and others
+        // haven't yet.
         if (IsJudged ? call.Now.SteppedMs == 0 || !IsStepAgreed : _awaited.Count == 0) Judge();
         return before != (AcceptsWrites, AheadMs == 0);
     }
 
-    /// <summary>A peer says that its clock is off, or is right again; true when that is news.</summary>
+    /// <summary>Records that a peer can't write, or can write again. Returns true if that changes <see cref="Off"/>.</summary>
     public bool OnOff(NodeId from, ClockOff off)
     {
         if (off is { ByMs: 0, IsDiskFull: false }) return _othersOff.Remove(from);
@@ -111,7 +136,7 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         return isNews;
     }
 
-    /// <summary>A peer refused what this node wrote.</summary>
+    /// <summary>Records that a peer has rejected this node's writes because their timestamps are too far ahead.</summary>
     public void OnAhead(NodeId from, ClockAhead ahead)
     {
         if (!_refusedBy.ContainsKey(from)) call.Outbox.Notify(new StampRefused(from, ahead.AheadMs));
@@ -119,7 +144,10 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         _askAt = Math.Min(_askAt, call.Now.After(UrgentPeriod));
     }
 
-    /// <summary>Time has passed; true when that changed what <see cref="AcceptsWrites"/> or <see cref="Off"/> says.</summary>
+    /// <summary>
+    /// Expires old reports, and polls the peers when that is due. Returns true if <see cref="AcceptsWrites"/> or <see cref="Off"/> has
+    /// changed.
+    /// </summary>
     public bool Tend()
     {
         var before = (AcceptsWrites, AheadMs == 0, _othersOff.Count);
@@ -161,8 +189,9 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         return asked;
     }
 
-    // A newcomer believes those whose clocks were found right; nodes that start together, and one that was right, believe the middle of all, themselves
-    // included. One against one proves nothing: at a start the one ahead gives way, since only stamps ahead do harm.
+    // A node that has never been correct trusts the peers that consider their own clocks correct. Nodes that start together, and a node
+    // that was correct before, use the median of all clocks including their own. A single peer can't overrule a node that was correct. If
+    // two starting nodes disagree, the node that is ahead gives way, because only timestamps in the future do harm.
     private void Judge()
     {
         IsJudged = true;
@@ -181,7 +210,7 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         Say();
     }
 
-    /// <summary>Tells the others whether this node originates nothing, so that they act for it.</summary>
+    /// <summary>Tells all live peers whether this node can write, so that they act in its place while it can't.</summary>
     public void Say()
     {
         var off = new ClockOff(AheadMs) { IsDiskFull = AheadMs == 0 && call.IsDiskFull };
@@ -189,38 +218,49 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
     }
 }
 
-/// <summary>This node's clock is ahead of the others' by <paramref name="ByMs"/> (behind where negative), so that it originates nothing; 0: it is right again.</summary>
+/// <summary>
+/// Reports that this node accepts no writes, because its clock is <paramref name="ByMs"/> milliseconds ahead of its peers' clocks (or
+/// behind, if negative). Zero means that the clock is correct again.
+/// </summary>
 public sealed record ClockIsOff(long ByMs) : Notice;
 
-/// <summary>Another node refused what this node wrote, since its stamp was <paramref name="AheadMs"/> ahead of that node's clock.</summary>
+/// <summary>
+/// Reports that another node rejected this node's writes, because their timestamp was <paramref name="AheadMs"/> milliseconds ahead of that
+/// node's clock.
+/// </summary>
 public sealed record StampRefused(NodeId By, long AheadMs) : Notice;
 
-/// <summary>What time is it there? Answered by a <see cref="ClockTell"/>.</summary>
-/// <param name="AskedTicks">Comes back as it is.</param>
+/// <summary>Requests the receiver's current time. The response is a <see cref="ClockTell"/>.</summary>
+/// <param name="AskedTicks">The sender's monotonic time. The response echoes it, so that the sender can measure the round trip.</param>
 public sealed record ClockAsk(long AskedTicks) : PeerMessage;
 
-/// <summary>The time there.</summary>
-/// <param name="AskedTicks">That of the question.</param>
-/// <param name="WallMs">Milliseconds since 1970 by the physical part of its clock.</param>
-/// <param name="IsRight">True when that node found its own clock right.</param>
+/// <summary>Responds to a <c>ClockAsk</c> with the sender's current time.</summary>
+/// <param name="AskedTicks">The value from the request.</param>
+/// <param name="WallMs">The sender's time in milliseconds since 1970, from the physical part of its clock.</param>
+/// <param name="IsRight">True if the sender considers its own clock correct.</param>
 public sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : PeerMessage
 {
-    /// <summary>The step of that node's wall clock that it has not followed, back where negative; 0 for none.</summary>
+    /// <summary>
+    /// The step of the sender's wall clock that the sender hasn't followed yet. It is negative for a step back, and 0 if there is none.
+    /// </summary>
     internal long StepMs { get; init; }
 }
 
 /// <summary>
-/// Whether the sender originates nothing, and why: its clock is off by so many milliseconds, or its disk is full. Said every second
-/// meanwhile, and once more when it is over.
+/// Announces that the sender accepts no writes, because its clock is off by <c>ByMs</c> milliseconds or its disk is full. It is sent every
+/// second while that lasts, and once more with zero when it is over.
 /// </summary>
 public sealed record ClockOff(long ByMs) : PeerMessage
 {
-    /// <summary>What stands on the wire for <see cref="IsDiskFull"/>.</summary>
+    /// <summary>The value of <c>ByMs</c> that represents <see cref="IsDiskFull"/> on the wire.</summary>
     public const long StandsStill = 1;
 
-    /// <summary>True where the sender's clock is right, and its disk is full.</summary>
+    /// <summary>Gets a value indicating whether the sender's clock is correct but its disk is full.</summary>
     public bool IsDiskFull { get; init; }
 }
 
-/// <summary>The receiver's stamps are so many milliseconds ahead of the sender's clock, which refused them.</summary>
+/// <summary>
+/// Tells the receiver that the sender rejected its writes, because their timestamps are <c>AheadMs</c> milliseconds ahead of the sender's
+/// clock.
+/// </summary>
 public sealed record ClockAhead(long AheadMs) : PeerMessage;

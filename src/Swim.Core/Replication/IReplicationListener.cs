@@ -2,24 +2,31 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication;
 
-/// <summary>What those who plan and serve have to know of replication, at the moment that it happens.</summary>
+/// <summary>
+/// Receives events from <c>Replicator</c> as they happen. The layers that plan workflows and serve commands implement it, so that waiting
+/// work resumes within the same input.
+/// </summary>
 internal interface IReplicationListener
 {
-    /// <summary>An owner has confirmed writes of the bucket.</summary>
+    /// <summary>Called when another owner has acknowledged writes in the bucket.</summary>
     void OnAcked(int bucket);
 
-    /// <summary>This node may write, for the first time or again.</summary>
+    /// <summary>Called when this node may write, for the first time or again.</summary>
     void OnReady();
 
-    /// <summary>This node may plan other workflows than before.</summary>
+    /// <summary>Called when the set of workflows that this node plans may have changed.</summary>
     void OnDutiesChanged();
 
-    /// <summary>This node, a new owner of these buckets, now has what the former owners had.</summary>
+    /// <summary>
+    /// Called when this node, as the new owner or planner of these buckets, has finished fetching their data from the other owners.
+    /// </summary>
     void OnSynced(IEnumerable<int> buckets);
 
-    /// <summary>The bucket was handed over and dropped.</summary>
+    /// <summary>Called after the bucket was handed off to its owners and dropped here.</summary>
     void OnDropped(int bucket);
 
-    /// <summary>A repair has brought all that the member held for this node, while both used that ring.</summary>
+    /// <summary>
+    /// Called when a repair has fetched everything that the peer stored for this node, while both used the ring with this fingerprint.
+    /// </summary>
     void OnCopied(NodeId peer, ulong ring);
 }

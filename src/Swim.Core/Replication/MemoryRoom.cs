@@ -6,22 +6,30 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
-/// <summary>The sender may use <paramref name="Bytes"/> of memory, and its workflows take <paramref name="HeldBytes"/> of that.</summary>
+/// <summary>
+/// Reports the sender's memory usage to the nodes that push writes to it. The sender may use <paramref name="Bytes"/> of memory, of which
+/// its workflows take <paramref name="HeldBytes"/>.
+/// </summary>
 public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
 {
-    /// <summary>The language level of nodes that read it.</summary>
+    /// <summary>The lowest language level of nodes that understand this message.</summary>
     public const int Level = 3;
 
-    /// <summary>True while the sender's disk has only the room that deleting needs.</summary>
+    /// <summary>Gets a value indicating whether the sender's disk has only the space left that deletion needs.</summary>
     public bool IsDiskShort { get; init; }
 
-    /// <summary>True while new work must wait a moment, until ended workflows are in history files that a checkpoint names.</summary>
+    /// <summary>
+    /// Gets a value indicating whether new work must wait briefly, until finished workflows are in history files that a checkpoint refers
+    /// to.
+    /// </summary>
     public bool IsMakingRoom { get; init; }
 
-    /// <summary>True where workflows that end will leave the sender's memory.</summary>
+    /// <summary>True if the sender archives finished workflows, so that they leave its memory.</summary>
     internal bool CanSeal { get; init; }
 
-    /// <summary>True while the sender could not start again with more than it holds, until a checkpoint names what it has sealed.</summary>
+    /// <summary>
+    /// True while the sender couldn't restart with any more data, until a checkpoint covers the workflows that it has archived.
+    /// </summary>
     internal bool AwaitsCheckpoint { get; init; }
 
     internal MemoryShares Shares => new(Bytes);
@@ -35,16 +43,17 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
     internal bool RejectsValue(long bytes, MemoryPressure limit) => HeldBytes + bytes > Shares.FailsAt(bytes, limit);
 }
 
-/// <summary>This node's workflows take so much memory that it refuses new work, or no longer.</summary>
+/// <summary>Reports that this node has started or stopped rejecting new work, because its workflows take too much memory.</summary>
 public sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notice;
 
 /// <summary>
-/// Whether the owners of a bucket have memory for more. A replica cannot refuse what is pushed to it, so it tells those who push how
-/// full it is, and whoever writes goes by the fullest. Design: docs/internals/state.md.
+/// Decides whether the owners of a bucket have enough memory for more data. A replica can't reject a push, so it sends a
+/// <c>MemoryReport</c> to the nodes that push to it, and each writer applies the limits of the fullest owner. This class does both: it
+/// reports this node's usage, and it checks new data against all reports. See docs/internals/state.md.
 /// </summary>
 internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 {
-    // A result of this size takes no more room than the failure in its place would.
+    // A result of this size is always stored, because the failure that would replace it takes as much memory.
     private const int SmallBytes = 256;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -58,7 +67,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
     public long HeldBytes => store.Commons.Memory.Bytes;
 
-    /// <summary>As <see cref="MemoryReport.IsDiskShort"/>, of this node. The host knows.</summary>
+    /// <summary>This node's value of <see cref="MemoryReport.IsDiskShort"/>. The host sets it.</summary>
     public bool IsDiskShort { get => store.History.IsDiskShort; set => store.History.IsDiskShort = value; }
 
     public Overdraft Overdraft { get; } = new(store);
@@ -75,17 +84,18 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         AwaitsCheckpoint = Use.AwaitsCheckpoint,
     };
 
-    // After a crash, what was sealed since the last checkpoint is in memory again, so it counts too.
+    // True if the node is too full for new work, but archiving or a checkpoint will free memory soon. Workflows that were archived since
+    // the last checkpoint still count, because a restart after a crash would load them again.
     private bool IsMakingRoom => Shares.PressureAt(Use.Lasting) >= MemoryPressure.Full
         ? call.Settings.Sealing is not null && (!store.History.IsSealingIdle || HeldBytes - Use.Read < Shares.RefusesAt)
         : Shares.PressureAt(Use.Lasting + Use.Freed) >= MemoryPressure.Throttled;
 
     private bool IsWorthTelling => store.Commons.Pressure >= MemoryPressure.Low || IsDiskShort || IsMakingRoom;
 
-    /// <summary>Why new work of that size is refused; null where there is room.</summary>
+    /// <summary>Returns the rejection for a new workflow of this size, or null if all owners have the capacity.</summary>
     public Refused? WhyNotTake(int bucket, long bytes) => HasPlenty(bytes) && !IsDiskShort ? null : WhyShortForNew(bucket, bytes);
 
-    // Nearly always no other owner has reported, and this one is far from every threshold.
+    // This is the fast path. Usually no other owner has sent a report, and this node is far from every threshold.
     private bool HasPlenty(long bytes) => _others.Count == 0 && HeldBytes + store.History.FreedBytes + bytes < Shares.OfWorkflow;
 
     private Refused? WhyShortForNew(int bucket, long bytes)
@@ -95,36 +105,41 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         return Find(bucket, static owner => owner.IsMakingRoom) is var (busy, _) ? Busy(busy) : null;
     }
 
-    /// <summary>The same for what belongs to work that was accepted, such as an event.</summary>
+    /// <summary>Returns the rejection for data that is added to an accepted workflow, such as an event, or null if it fits.</summary>
     public Refused? WhyNotAdd(WorkflowCells cells, long bytes) => FailureOfWorkflow(cells, bytes) is { } failure
         ? new Refused(RefusalReason.FailedPrecondition, failure.Code, failure.Message)
         : WhyNotOnOwners(cells, bytes);
 
-    /// <summary>Why nothing more is stored in the bucket; null where there is room.</summary>
+    /// <summary>Returns the rejection for storing this many more bytes in the bucket, or null if all owners have the capacity.</summary>
     public Refused? WhyNotGrow(int bucket, long bytes, MemoryPressure limit = MemoryPressure.Severe) =>
         Refusal(Find(bucket, owner => owner.RejectsValue(bytes, limit)));
 
-    /// <summary>True while tasks of the bucket have to wait, or to take turns.</summary>
+    /// <summary>Returns true if an owner is so full that the bucket's tasks must wait or take turns.</summary>
     public bool IsFull(int bucket) => !HasPlenty(0) && Find(bucket, static owner => owner.IsThrottled) is not null;
 
-    /// <summary>True where a member has said that it holds too much to copy more.</summary>
+    /// <summary>Returns true if the member has reported that it is too full to copy more data.</summary>
     public bool IsAtCeiling(NodeId member) =>
         _others.TryGetValue(member, out var other) && other.Report.Pressure >= MemoryPressure.Critical;
 
-    /// <summary>What they wait for; null where they may start.</summary>
+    /// <summary>Returns a message that explains why the bucket's tasks wait for memory, or null if they may start.</summary>
     public string? WhyWait(int bucket) => Find(bucket, static owner => owner.IsThrottled) is { } full ? Words(full) : null;
 
-    /// <summary>True where each owner of the bucket that is full gets room when a workflow ends, and only then.</summary>
+    /// <summary>
+    /// Returns true if finishing a workflow is what frees memory on every full owner. That requires that those owners archive, and aren't
+    /// waiting for a checkpoint.
+    /// </summary>
     public bool CanEmptyItself(int bucket) =>
         Find(bucket, static owner => owner.IsThrottled && (!owner.CanSeal || owner.AwaitsCheckpoint)) is null;
 
-    /// <summary>True while an owner of the bucket is sealing for lack of memory.</summary>
+    /// <summary>Returns true while an owner of the bucket is archiving workflows because it is short of memory.</summary>
     public bool IsBeingEmptied(int bucket) => Find(bucket, static owner => owner.IsMakingRoom) is not null;
 
-    /// <summary>True if so many bytes are more than half of what one workflow may take on an owner of the bucket.</summary>
+    /// <summary>Returns true if this size is more than half of what one workflow may take on some owner of the bucket.</summary>
     public bool ExceedsHalfShare(int bucket, long bytes) => Find(bucket, owner => bytes > owner.Shares.OfWorkflow / 2) is not null;
 
-    /// <summary>Why the workflow cannot hold so many bytes more; null where it can.</summary>
+    /// <summary>
+    /// Returns the failure for a workflow that would exceed its share of an owner's memory by growing this much, or null if it fits.
+    /// </summary>
     public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes) => HasPlenty(bytes) ? null : FailureByShare(cells, bytes);
 
     private TaskFailure? FailureByShare(WorkflowCells cells, long bytes)
@@ -139,16 +154,24 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
             Retryable: false);
     }
 
-    /// <summary>Why a result or a child of that size cannot be stored, by the workflow's share or the node's; null where it can.</summary>
+    /// <summary>
+    /// Returns the failure for a result or child that exceeds the workflow's share or an owner's memory, or null if it can be stored.
+    /// </summary>
     public TaskFailure? FailureOf(WorkflowCells cells, long bytes) => bytes > SmallBytes && WhyNotAdd(cells, bytes) is { } refusal
         ? new TaskFailure(MemoryShares.NotEnough, refusal.Message, Retryable: false)
         : null;
 
-    /// <summary>The result of a step may pass the share of its run, whose next decision is then blocked.</summary>
+    /// <summary>
+    /// Like <c>FindStorageFailure</c>, except that the result of a workflow method's step may exceed the run's share. The run's next
+    /// decision is then blocked instead.
+    /// </summary>
     public TaskFailure? FailureOfResult(WorkflowCells cells, long bytes) =>
         cells.IsStep && WhyNotOnOwners(cells, bytes) is null ? null : FailureOf(cells, bytes);
 
-    /// <summary>A member has pushed cells.</summary>
+    /// <summary>
+    /// Registers a peer that has pushed cells as a recipient of reports. Sends a report early if the peer is new or the usage has changed a
+    /// lot.
+    /// </summary>
     public void OnPushed(NodeId from)
     {
         var isNew = _writers.Add(from);
@@ -157,7 +180,9 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
     public void OnReport(NodeId from, MemoryReport report) => _others[from] = (report, call.Now.After(ReportLife));
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>
+    /// Sends the periodic report, expires the reports of peers, and notifies the operator when this node becomes full or recovers.
+    /// </summary>
     public void Tend()
     {
         if (call.Now.Ticks < _tellTicks) return;
@@ -171,7 +196,8 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         if (isFull != _wasFull) call.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
     }
 
-    // A little is stored however full the node is, or one that has started with less memory would fail every job.
+    // A workflow that was allowed to continue on a full node may store a little, however full the node is. Otherwise a node that restarted
+    // with less memory would fail every job.
     private Refused? WhyNotOnOwners(WorkflowCells cells, long bytes) => !Overdraft.Has(cells) ? WhyNotGrow(cells.Bucket, bytes)
         : Overdraft.Bytes + bytes > 2 * Shares.OfStep ? WhyNotGrow(cells.Bucket, bytes, MemoryPressure.Critical) : null;
 
@@ -183,6 +209,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
             call.Send(writer, Own);
     }
 
+    // Returns the first node whose report matches, checking this node and then the bucket's other acting owners.
     private (NodeId Node, MemoryReport Report)? Find(int bucket, Func<MemoryReport, bool> isShort)
     {
         if (Own is var own && isShort(own)) return (call.Self, own);

@@ -4,7 +4,10 @@ using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Replication;
 
-/// <summary>Notices members that have stored no copies for longer than a restart takes, and says what to do about each.</summary>
+/// <summary>
+/// Detects members that haven't stored their replicas for longer than a restart takes. It produces a message for the operator that names
+/// each such member, the likely cause and the remedy.
+/// </summary>
 internal sealed class MissingCopies(ReplicaCall call, ReplicationAcks acks, ClockMonitor clock, LackedBuckets lacked, CopiedPeers copied)
 {
     private const int NamedMax = 5;
@@ -14,10 +17,10 @@ internal sealed class MissingCopies(ReplicaCall call, ReplicationAcks acks, Cloc
     private Dictionary<NodeId, long> _sinceTicks = [];
     private long _lookTicks;
 
-    /// <summary>The causes and their remedies, as sentences; null while all members store their copies.</summary>
+    /// <summary>The message for the operator, or null while all members store their replicas.</summary>
     public string? Report { get; private set; }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Updates <c>Report</c>, at most once per second.</summary>
     public void Tend()
     {
         if (call.Now.Ticks < _lookTicks) return;

@@ -4,21 +4,23 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// The workflows that this planner has let go on while an owner was full, and the memory that they have added since. It comes back when
-/// they are sealed or deleted. Design: docs/internals/state.md.
+/// Tracks the memory that this planner has overdrawn. While an owner is full, the planner still lets some workflows continue, so that they
+/// can finish and free memory. This class records those workflows and how much they have grown since. The memory is returned when they are
+/// archived or deleted. See docs/internals/state.md.
 /// </summary>
 internal sealed class Overdraft(CellStore store)
 {
-    // The size of each tree when it first went on.
+    // The size of each workflow tree (a top-level workflow and its descendants) when it was first allowed to continue.
     private readonly Dictionary<WorkflowId, long> _bytesBefore = [];
     private WorkflowId? _last;
     private long _ofOthers;
 
+    /// <summary>The total growth. Only the latest tree is measured on each call, and the others are updated by <c>Recount</c>.</summary>
     public long Bytes => _ofOthers + AddedBy(_last);
 
     public bool Has(WorkflowCells cells) => _bytesBefore.ContainsKey(cells.RootId);
 
-    /// <summary>The tree of that workflow goes on now.</summary>
+    /// <summary>Records that the tree of this workflow is allowed to continue now.</summary>
     public void Add(WorkflowCells cells)
     {
         _bytesBefore.TryAdd(cells.RootId, cells.TreeBytes);
@@ -26,7 +28,7 @@ internal sealed class Overdraft(CellStore store)
         _last = cells.RootId;
     }
 
-    /// <summary>Adds all up anew, without those that have left the memory.</summary>
+    /// <summary>Recomputes the total, without the trees that are no longer in memory.</summary>
     public void Recount()
     {
         foreach (var root in _bytesBefore.Keys)
@@ -37,7 +39,7 @@ internal sealed class Overdraft(CellStore store)
         _ofOthers = _bytesBefore.Keys.Where(root => root != _last).Sum(root => AddedBy(root));
     }
 
-    /// <summary>No owner is full any more.</summary>
+    /// <summary>Resets the tracker. It is called when no owner is full anymore.</summary>
     public void Clear()
     {
         _bytesBefore.Clear();

@@ -8,19 +8,23 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// What one call of the sender says to one node about several buckets: questions and answers of repair, and acks. The receiver takes them in
-/// one after another in one call, whose changes are one record of its log, and answers in one batch.
+/// Combines the repair requests, repair responses and push acknowledgments that one turn sends to one peer. The receiver processes them in
+/// order in a single turn, so it writes one log record for all of them and responds with one batch.
 /// </summary>
-/// <param name="Messages">Of the kinds that <see cref="IsPart"/> names; at least two, at most <see cref="CountMax"/>.</param>
+/// <param name="Messages">From 2 to <see cref="CountMax"/> messages, for each of which <see cref="IsPart"/> is true.</param>
 public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessage
 {
-    /// <summary>Most messages in a batch.</summary>
+    /// <summary>The maximum number of messages in a batch.</summary>
     public const int CountMax = 512;
 
-    /// <summary>Once it has so many bytes a batch takes nothing more: a page of repair, or one message over.</summary>
+    /// <summary>
+    /// The size at which a batch accepts no further message. It equals one page of repair, and the last message may exceed it.
+    /// </summary>
     public const int BytesMax = DeltaFrame.CellsBytesMax;
 
-    /// <summary>Most messages in it that bring cells: the record that they become names each bucket.</summary>
+    /// <summary>
+    /// The maximum number of messages with cells in a batch. The receiver's log record must be able to name all their buckets.
+    /// </summary>
     public const int CellsMax = TouchedBuckets.NamedMax;
 
     private const int DotBytes = 18;
@@ -28,13 +32,18 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
 
     internal override bool JoinsTurn => Messages.All(static message => message.JoinsTurn);
 
-    /// <summary>True for what may stand in a batch: what is of one bucket, and of which many are sent at once.</summary>
+    /// <summary>
+    /// Returns true if the message can be part of a batch. These are the messages that concern one bucket and are sent in large numbers.
+    /// </summary>
     public static bool IsPart(PeerMessage message) => message is RepairAsk or RepairCells or PushAck;
 
-    /// <summary>The messages of a batch, or the message itself.</summary>
+    /// <summary>Returns the messages of a batch, or the message itself if it isn't a batch.</summary>
     public static IReadOnlyList<PeerMessage> PartsOf(PeerMessage message) => message is PeerBatch batch ? batch.Messages : [message];
 
-    /// <summary>The same outputs, the parts for one node joined. Nothing overtakes another message to its node.</summary>
+    /// <summary>
+    /// Returns the outputs with consecutive batchable messages to the same peer combined. The order of the messages to each peer is
+    /// preserved.
+    /// </summary>
     internal static IReadOnlyList<Output> Join(IReadOnlyList<Output> outputs)
     {
         if (!HasTwoParts(outputs)) return outputs;
@@ -68,6 +77,7 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
         return parts > 1;
     }
 
+    // Estimates the encoded size of a message.
     private static int BytesOf(PeerMessage message) => HeadBytes + message switch
     {
         RepairCells cells => cells.Frame.Cells.Concat(cells.Pause?.Cells ?? []).Sum(DeltaFrame.BytesOf)
@@ -78,6 +88,7 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
 
     private static int BytesOf(DotContext? context) => context is null ? 0 : (context.Vector.Count + context.Cloud.Count) * DotBytes;
 
+    /// <summary>Collects the messages of one batch, which will replace the first of them in the list of outputs.</summary>
     private sealed class Parts(int at, PeerMessage first)
     {
         private readonly List<PeerMessage> _messages = [first];

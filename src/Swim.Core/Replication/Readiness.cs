@@ -3,13 +3,14 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Whether this node may plan and write: not before it has exchanged state with every other member it can reach, after a start
-/// and after a partition healed, or waited in vain for a while. Meanwhile commands wait.
+/// Decides whether this node may plan and write. After a start, a pause or a healed partition, the node's data may be outdated. So it must
+/// first complete a repair exchange with every reachable member, or wait until that times out. Commands wait in the meantime.
 /// </summary>
 internal sealed class Readiness(ReplicaCall call)
 {
     /// <summary>
-    /// How long a node with old data waits for a member that is up and silent. One whose state loop stands still is taken for dead sooner.
+    /// The maximum time that a node with old data waits for a member that is up but doesn't respond. A member whose state loop hangs is
+    /// declared dead sooner than this.
     /// </summary>
     public static readonly TimeSpan SlowMemberPatience = TimeSpan.FromMinutes(1);
 
@@ -19,13 +20,16 @@ internal sealed class Readiness(ReplicaCall call)
     private bool _hasMissed;
     private bool _hasBegun;
 
-    /// <summary>Whether this node's clock lets it write.</summary>
+    /// <summary>The monitor that says whether this node's clock allows it to write.</summary>
     public required ClockMonitor Clock { get; init; }
 
-    /// <summary>True when it may answer reads: it holds what the others did, or stands still, when no exchange can end.</summary>
+    /// <summary>
+    /// True if this node may serve reads. That requires the exchanges to be over, unless the disk is full, in which case no exchange can
+    /// finish.
+    /// </summary>
     public bool HasState => HasExchangedAll || (_started && call.IsDiskFull);
 
-    /// <summary>True when it may plan and write.</summary>
+    /// <summary>True if this node may plan and write.</summary>
     public bool IsReady => HasExchangedAll && Clock.AcceptsWrites;
 
     /// <summary>True after a restart, while the host is still looking for the other members.</summary>
@@ -36,13 +40,16 @@ internal sealed class Readiness(ReplicaCall call)
 
     private bool HasExchangedAll => _started && _awaited.Count == 0;
 
-    /// <summary>True when it may not write, since its clock is off or its stamps are refused.</summary>
+    /// <summary>True if this node may not write, because its clock is off or its timestamps are rejected.</summary>
     public bool IsClockOff => Clock.OffByMs != 0 || Clock.AreStampsRefused;
 
-    /// <summary>Somebody cannot be asked: nobody knows what that one has seen of this node.</summary>
+    /// <summary>Records that a member couldn't be reached, so it is unknown which of this node's writes that member has seen.</summary>
     public void Miss() => _hasMissed = true;
 
-    /// <summary>It goes to work. True when it does so for the first time since the start, and somebody could not be asked or did not answer.</summary>
+    /// <summary>
+    /// Records that the node starts working. Returns true if this is the first time since startup and some member was missed. The caller
+    /// must then take a new writer ID, because that member may have writes that this node's disk has lost.
+    /// </summary>
     public bool Begin()
     {
         var isBlind = _hasMissed && !_hasBegun;
@@ -50,16 +57,18 @@ internal sealed class Readiness(ReplicaCall call)
         return isBlind;
     }
 
-    /// <summary>True when an exchange with another node has completed since the start.</summary>
+    /// <summary>True once an exchange with any other node has completed since startup.</summary>
     public bool HasExchanged { get; private set; }
 
     /// <summary>
-    /// True for a node of which this one, which has exchanged state with nobody yet, has not heard: that one sees another ring, and what this one takes for its
-    /// own, and for all there is, is not. Others, whom it knows, it has asked.
+    /// Returns true if the caller is unknown and this node hasn't exchanged state with any node yet. The caller then uses a different ring,
+    /// so this node is wrong about which buckets it owns and can't assume that it has all their data.
     /// </summary>
     public bool IsStrangerTo(NodeId asker) => !HasExchanged && asker != call.Self && call.Placement.Find(asker) is null;
 
-    /// <summary>Begins, or adds to, the wait for these peers: the longer, the longer this node was <paramref name="away"/>.</summary>
+    /// <summary>
+    /// Adds these peers to the wait. The timeout grows with <paramref name="away"/>, the time for which this node was suspended.
+    /// </summary>
     public void Await(IReadOnlyCollection<NodeId> peers, TimeSpan away = default)
     {
         _started = true;
@@ -72,16 +81,18 @@ internal sealed class Readiness(ReplicaCall call)
         _deadline = Math.Max(_deadline, call.Now.Ticks + patience);
     }
 
-    /// <summary>A member says that its disk is full.</summary>
+    /// <summary>Shortens the wait if it is only for this peer, which can't complete an exchange while its disk is full.</summary>
     public void OnFull(NodeId peer)
     {
         if (_awaited.Count == 1 && _awaited.Min == peer) _deadline = Math.Min(_deadline, call.Now.After(call.Settings.ReadyTimeout));
     }
 
-    /// <summary>Nobody else is known: nothing to wait for.</summary>
+    /// <summary>Starts without waiting, because no other member is up.</summary>
     public void StartAlone() => _started = _hasBegun = true;
 
-    /// <summary>The exchange with that peer ended, well or because it is down; true when this made the node ready.</summary>
+    /// <summary>
+    /// Records that the exchange with a peer has completed, or was abandoned because the peer is down. Returns true if that ends the wait.
+    /// </summary>
     public bool OnExchanged(NodeId peer, bool isDown)
     {
         if (isDown) Miss();
@@ -89,7 +100,7 @@ internal sealed class Readiness(ReplicaCall call)
         return _awaited.Remove(peer) && _awaited.Count == 0;
     }
 
-    /// <summary>True when the wait has just run out.</summary>
+    /// <summary>Ends the wait if its deadline has passed, and returns true in that case.</summary>
     public bool Expire()
     {
         if (_awaited.Count == 0 || call.Now.Ticks < _deadline) return false;

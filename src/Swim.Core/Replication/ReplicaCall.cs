@@ -5,7 +5,11 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication;
 
-/// <summary>The input that the state core is handling: when it came, how the cluster looks then, and where its outputs go.</summary>
+/// <summary>
+/// The context of the current turn, which is the batch of inputs that the state core is handling. It provides the current time, the current
+/// placement, and the outbox for messages and other outputs. One instance is shared by all components of a node, and is updated for each
+/// input.
+/// </summary>
 internal sealed class ReplicaCall(ReplicaSettings settings, Prng prng)
 {
     private Func<int, bool>? _isDurable;
@@ -20,47 +24,61 @@ internal sealed class ReplicaCall(ReplicaSettings settings, Prng prng)
 
     public Outbox Outbox { get; private set; } = null!;
 
-    /// <summary>Null until the node takes part; nothing is handled before.</summary>
+    /// <summary>
+    /// The current owners of all buckets. It is null until the node has joined the cluster, and no input is handled before that.
+    /// </summary>
     public Placement Placement { get; private set; } = null!;
 
-    /// <summary>What this node says to itself within the turn.</summary>
+    /// <summary>The messages that this node has sent to itself, to be delivered within the same turn.</summary>
     public Queue<PeerMessage> Own { get; } = [];
 
-    /// <summary>While it is, nothing may be written.</summary>
+    /// <summary>True while the disk is full. Nothing may be written then.</summary>
     public bool IsDiskFull { get; private set; }
 
-    /// <summary>Work that takes many steps goes on only in such turns, so that the inputs between them are quick.</summary>
+    /// <summary>
+    /// True if a timer started this turn. Long-running work continues only in such turns, so that the inputs between them are handled
+    /// quickly.
+    /// </summary>
     public bool IsTimerTurn { get; set; }
 
     public void Begin(Now now, Outbox outbox) => (Now, Outbox) = (now, outbox);
 
     public void See(Placement placement) => Placement = placement;
 
-    /// <summary><paramref name="isDurable"/> says whether the log has all that is held of a bucket.</summary>
+    /// <summary>
+    /// Records that the disk is full. <paramref name="isDurable"/> tells whether the log has everything that is in memory for a bucket.
+    /// </summary>
     public void OnDiskFull(Func<int, bool> isDurable) => (IsDiskFull, _isDurable) = (true, isDurable);
 
     public void OnDiskFree() => IsDiskFull = false;
 
-    /// <summary>True where what is held of the bucket may be told.</summary>
+    /// <summary>
+    /// Returns true if the bucket's state may be revealed. While the disk is full, that requires all of its changes to be in the log.
+    /// </summary>
     public bool MayTell(int bucket) => !IsDiskFull || _isDurable!(bucket);
 
-    /// <summary>True where this node may plan workflows of the bucket, in a cluster of that language level.</summary>
+    /// <summary>
+    /// Returns true if this node may be the planner of some workflow in the bucket, given the cluster's language level. Above level 0, any
+    /// acting owner may have to plan the workflows that the owners before it can't read.
+    /// </summary>
     public bool PlansSomeOf(int bucket, int level) => level == 0 ? Placement.Plans(bucket) : Placement.Acts(bucket);
 
-    /// <summary>True where this node plans the workflow: it is the first acting owner that can read it.</summary>
+    /// <summary>
+    /// Returns true if this node is the workflow's planner, which is the first acting owner that supports the workflow's language level.
+    /// </summary>
     public bool Plans(WorkflowCells workflow) => MayPlan(workflow.Bucket) && Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;
 
-    // Saves reading the definition, where an owner before this node can read whatever this node can.
+    // This check avoids reading the workflow's definition if an earlier owner supports every level that this node does.
     private bool MayPlan(int bucket) => Placement.PlannerOf(bucket, Placement.LevelOf(Self)) == Self;
 
-    /// <summary>True for a bucket whose writes spread by gossip.</summary>
+    /// <summary>Returns true if the bucket's writes spread by gossip instead of by a push to each owner.</summary>
     public bool Gossips(int bucket) => bucket == Buckets.System || settings.Replicas > ReplicaSettings.PushedOwnersMax;
 
     public void Send(NodeId to, PeerMessage message) => Outbox.Add(new SendToPeer(to, message));
 
     /// <summary>
-    /// A message about a command. If that <paramref name="isOfApi"/> and this node serves it, it does not wait for the disk: whatever it
-    /// leads to stands later in the same log.
+    /// Sends a message about a command. If the command came from this node's API (<paramref name="isOfApi"/>) and this node also serves it,
+    /// the message doesn't wait for the disk. That is safe, because its effects come later in the same log.
     /// </summary>
     public void Send(NodeId to, PeerMessage message, bool isOfApi)
     {

@@ -8,16 +8,16 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
-/// <summary>What a node's state core is told once.</summary>
-/// <param name="Self">This node.</param>
-/// <param name="ClusterId">Seeds the ring.</param>
-/// <param name="Replicas">R, the home owners of a bucket; at least 1, or <see cref="AllMembers"/>.</param>
+/// <summary>Specifies the settings of a node's state core. They don't change while the node runs.</summary>
+/// <param name="Self">The ID of this node.</param>
+/// <param name="ClusterId">The cluster ID, which seeds the ring.</param>
+/// <param name="Replicas">The number of home owners of each bucket. It must be at least 1, or <see cref="AllMembers"/>.</param>
 public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas = 3)
 {
-    /// <summary>Buckets with more owners than this spread their writes by gossip instead of by a push to each: 5.</summary>
+    /// <summary>The maximum number of owners to which writes are pushed directly. With more owners, writes spread by gossip.</summary>
     public const int PushedOwnersMax = 5;
 
-    /// <summary>As <see cref="Replicas"/>: every member is a home owner of every bucket.</summary>
+    /// <summary>The value of <see cref="Replicas"/> that makes every member a home owner of every bucket.</summary>
     public const int AllMembers = int.MaxValue;
 
     /// <summary>The default of <see cref="BacklogMax"/>.</summary>
@@ -26,103 +26,152 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// <summary>The default of <see cref="Aging"/>.</summary>
     public static readonly TimeSpan UsualAging = TimeSpan.FromMinutes(1);
 
-    /// <summary>Time between two rounds of gossip while there is news: 3 ms.</summary>
+    /// <summary>Gets the interval between gossip rounds while there are writes to spread. The default is 3 ms.</summary>
     public TimeSpan GossipPeriod { get; init; } = TimeSpan.FromMilliseconds(3);
 
-    /// <summary>When the ring follows the members.</summary>
+    /// <summary>Gets the settings that delay changes to the hash ring.</summary>
     public RingSettings Ring { get; init; } = new();
 
-    /// <summary>How long workflows are kept.</summary>
+    /// <summary>Gets the options that determine how long workflows and tombstones are kept.</summary>
     public ForgettingOptions Forgetting { get; init; } = new();
 
-    /// <summary>When ended workflows go into history files. Null, the default: never, so the host needs no threads for them.</summary>
+    /// <summary>
+    /// Gets the options for archiving finished workflows to history files. The default, null, turns archiving off, so the host needs no
+    /// threads for it.
+    /// </summary>
     public SealingOptions? Sealing { get; init; }
 
-    /// <summary>A task that waits rises by one priority after each such time: 1 minute.</summary>
+    /// <summary>Gets the waiting time after which a task rises by one priority. The default is 1 minute.</summary>
     public TimeSpan Aging { get; init; } = UsualAging;
 
-    /// <summary>A planner with so many tasks that have not started refuses submissions: 500,000.</summary>
+    /// <summary>Gets the number of unstarted tasks at which a planner rejects submissions. The default is 500,000.</summary>
     public int BacklogMax { get; init; } = UsualBacklogMax;
 
-    /// <summary>The memory that this node may use, in bytes. Default: any amount.</summary>
+    /// <summary>Gets the memory that this node may use, in bytes. The default is unlimited.</summary>
     public long MemoryBytes { get; init; } = MemoryShares.Unbounded;
 
-    /// <summary>The top-level workflows and schedules that are set aside, since they have stopped this node. Default none.</summary>
+    /// <summary>
+    /// Gets the top-level workflows and schedules that are quarantined because they have hung or crashed this node. The default is none.
+    /// </summary>
     public IReadOnlyList<WorkflowId> Offenders { get; init; } = [];
 
-    /// <summary>The members that this node remembers from before its start. Default none.</summary>
+    /// <summary>The members that this node saved before it restarted. The default is none.</summary>
     internal IReadOnlyList<NodeId> KnownMembers { get; init; } = [];
 
-    /// <summary>True where an earlier start found old work without an origin. <see cref="KnownMembers"/> are then those of that start.</summary>
+    /// <summary>
+    /// True if an earlier start found old work but no origin cell, which is the record of the cluster's members that <c>OriginWriter</c>
+    /// writes. <see cref="KnownMembers"/> then lists the members from that start.
+    /// </summary>
     internal bool OwesOrigin { get; init; }
 
-    /// <summary>The language level that this node understands. Only tests and the simulator have another than this program's.</summary>
+    /// <summary>The language level that this node supports. Only tests and the simulator change it.</summary>
     internal int Level { get; init; } = LanguageLevel.Spoken;
 
-    /// <summary>The ticks of a cron expression in a time zone; null where this node cannot tell. Default: only fixed periods.</summary>
+    /// <summary>
+    /// Gets a function that returns the occurrences of a cron expression in a time zone, or null if this node can't evaluate them. The
+    /// default supports only fixed intervals.
+    /// </summary>
     public Func<string, string, Timetable?> TimetableOf { get; init; } = static (cron, _) => Timetables.Every(cron);
 
-    /// <summary>The same with what the host knows of the zone. Default: the ticks of <see cref="TimetableOf"/>.</summary>
+    /// <summary>
+    /// Gets a function like <see cref="TimetableOf"/> whose result also has the host's information about the time zone. The default uses
+    /// only <c>TimetableOf</c>.
+    /// </summary>
     public Func<string, string, ScheduleTicks?> TicksOf
     {
         get => field ?? ((cron, zone) => TimetableOf(cron, zone) is { } next ? new ScheduleTicks(next) { Zone = zone } : null);
         init;
     }
 
-    /// <summary>Writers of a context with which it is full: 64. Only tests and the simulator have fewer.</summary>
+    /// <summary>
+    /// The number of writer IDs at which a bucket's causal context is full. It is 64, and only tests and the simulator lower it.
+    /// </summary>
     internal int WritersFull { get; init; } = WriterCap.Full;
 
-    /// <summary>Writers of a context from which on those that were given up go at once, three quarters of <see cref="WritersFull"/>: 48.</summary>
+    /// <summary>
+    /// The number of writer IDs at which superseded IDs are retired immediately: three quarters of <see cref="WritersFull"/>, normally 48.
+    /// </summary>
     internal int WritersMany => WritersFull * 3 / 4;
 
-    /// <summary>A command goes to the next owner after so long without an answer: 250 ms.</summary>
+    /// <summary>Gets the time without a response after which a command is forwarded to the next owner. The default is 250 ms.</summary>
     public TimeSpan ForwardTimeout { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Most members that a cluster remembers, dead or not: 5,000, as <see cref="SwimOptions.MembersMax"/>.</summary>
+    /// <summary>
+    /// Gets the maximum number of members, including dead members, that a cluster remembers. The default is 5,000, like
+    /// <see cref="SwimOptions.MembersMax"/>.
+    /// </summary>
     public int MembersMax { get; init; } = new SwimOptions().MembersMax;
 
-    /// <summary>A dead member at whose address another node runs keeps its place for so long: 1 hour.</summary>
+    /// <summary>Gets the time after which a dead member is removed if another node runs at its address. The default is 1 hour.</summary>
     public TimeSpan ReplacedKept { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>A command that no owner answers is refused after so long: 5 s.</summary>
+    /// <summary>Gets the time after which a command is rejected if no owner responds. The default is 5 seconds.</summary>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>A list is answered after so long with what came: 2 s. Longer than <see cref="ReadyTimeout"/>, so that a node that joins leaves no gap.</summary>
+    /// <summary>
+    /// Gets the time after which a list request returns the results received so far. It is longer than <see cref="ReadyTimeout"/>, so that
+    /// a joining node leaves no gap. The default is 2 seconds.
+    /// </summary>
     public TimeSpan ListTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>A submission is answered after so long with the level reached: 1 s. As long, a new end waits to be shown until it is durable enough.</summary>
+    /// <summary>
+    /// Gets the time after which a submission is answered with the durability level reached so far. It is also the maximum time that a
+    /// workflow's final state stays hidden while it isn't durable enough. The default is 1 second.
+    /// </summary>
     public TimeSpan AckTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>An attempt with the votes of most home owners ends by itself after so long without new ones: 10 s.</summary>
+    /// <summary>
+    /// Gets the duration of a lease. An attempt that needs the votes of a majority of home owners stops by itself if they aren't renewed
+    /// within this time. The default is 10 seconds.
+    /// </summary>
     public TimeSpan Lease { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>An attempt whose executor has not answered for so long, asked again and again, is lost: 1 minute.</summary>
+    /// <summary>
+    /// Gets the time after which an attempt is lost if its executor hasn't responded to repeated requests. The default is 1 minute.
+    /// </summary>
     public TimeSpan AnswerPatience { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>An executor is asked after an attempt when it gave no sign of it for so long: 1.5 s.</summary>
+    /// <summary>
+    /// Gets the time without a sign of an attempt after which the planner contacts its executor again. The default is 1.5 seconds.
+    /// </summary>
     public TimeSpan DispatchResend { get; init; } = TimeSpan.FromMilliseconds(1500);
 
-    /// <summary>An owner that starts or returns plans after a repair exchange with the others, or after so long without one: 1 s.</summary>
+    /// <summary>
+    /// Gets the time that a starting or returning owner waits for a repair exchange with its peers before it plans anyway. The default is 1
+    /// second.
+    /// </summary>
     public TimeSpan ReadyTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Mean time between repair exchanges with a peer chosen at random: 1.5 s, jittered by a third.</summary>
+    /// <summary>
+    /// Gets the average interval between background repair exchanges. Each interval varies by up to a third. The default is 1.5 seconds.
+    /// </summary>
     public TimeSpan RepairPeriod { get; init; } = TimeSpan.FromMilliseconds(1500);
 
-    /// <summary>A push that is not acknowledged for so long is mended by a repair exchange of its bucket: 500 ms.</summary>
+    /// <summary>Gets the time after which an unacknowledged push triggers a repair of its bucket. The default is 500 ms.</summary>
     public TimeSpan PushTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A planner looks at a wait again after this time at the latest: its deadline is wall time, which may be set.</summary>
+    /// <summary>
+    /// The maximum time before a planner checks a wait again. Deadlines are wall-clock times, and the clock may be changed.
+    /// </summary>
     internal TimeSpan SleepMax { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How many timers or workflows a turn takes of work that grows with the backlog. Cheaper passes take a multiple.</summary>
+    /// <summary>
+    /// The number of timers or workflows that one turn processes when the work grows with the backlog. Cheaper passes take a multiple of
+    /// it.
+    /// </summary>
     internal int StepWorkflows { get; init; } = 128;
 
-    /// <summary>True: until it is settled, the node opens the exchanges that this needs, and does not wait for their turn. Default false.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a starting node opens the repair exchanges that a rollout waits for immediately, instead of in their
+    /// regular order. The default is false.
+    /// </summary>
     public bool HastensSettling { get; init; }
 
     /// <summary>True if a client is told that a key or schedule doesn't exist only when a majority of its owners agree.</summary>
     internal bool StrictLookups { get; init; }
 
-    /// <summary>True: the planner tells of each attempt and workflow that ends, for a trace. Default false.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the planner reports each finished attempt and workflow for tracing. The default is false.
+    /// </summary>
     public bool TellsOfSpans { get; init; }
 }

@@ -13,7 +13,37 @@ using Swim.Core.Replication.Writers;
 
 namespace Swim.Core.Replication;
 
-/// <summary>Puts the parts together that keep this node's buckets equal to the other owners', and takes their messages.</summary>
+/// <summary>
+/// Keeps this node's buckets consistent with those of the other owners. It creates the components of all replication protocols, routes
+/// their messages, drives their periodic work, and passes the results of one component on to the others.
+/// </summary>
+/// <remarks>
+/// State consists of cells, which are CRDTs, so replicas can merge them in any order. Each bucket also has a causal context: the set of
+/// writes that the replica has seen. The protocols fit together as follows, and the named type describes each of them in detail.
+/// <list type="number">
+/// <item>Push (<c>ReplicationAcks</c>). At the end of each turn, <c>Commit</c> writes one log record and sends the new cells to the other
+/// owners, which acknowledge them.</item>
+/// <item>Gossip (<c>GossipHandler</c>) replaces the push for the system bucket, and for all buckets if they have more than five
+/// owners.</item>
+/// <item>Repair, or anti-entropy (<c>Repairer</c>), compares buckets with one peer at a time, and fetches whatever push and gossip have
+/// missed. It runs periodically, and immediately after a missed acknowledgment or a change of members.</item>
+/// <item><c>Readiness</c>, <c>InitialSync</c> and <c>PlannerTakeover</c> delay planning after a start, a ring change or a planner's
+/// failure, until repair has brought the data.</item>
+/// <item>Handoff (<c>Handoff</c>) gives away the buckets that this node no longer owns, and drops them once every owner has them.</item>
+/// <item>Garbage collection (<c>GarbageCollector</c>) deletes expired workflows. It relies on completed repairs to know that no member
+/// still has unseen writes.</item>
+/// <item>Consensus (<c>Proposer</c>) is built on push and repair, and is used only for the journals of workflow methods.
+/// <c>JournalAgreement</c> creates its components.</item>
+/// </list>
+/// <para>These rules hold for all of the protocols:</para>
+/// <list type="bullet">
+/// <item>Every cell from a peer enters through <c>FrameIntake</c>, which validates it and keeps deleted workflows from returning.</item>
+/// <item>A context never contains a write whose cell is missing. Leaving a write out of a context is always safe, because repair then sends
+/// it again.</item>
+/// <item>The kernel holds back a turn's messages until its log record is on disk, so whatever a node reports to a peer is durable.</item>
+/// <item>Any message may be lost or duplicated. Repair alone is enough for the replicas to converge.</item>
+/// </list>
+/// </remarks>
 internal sealed class Replicator
 {
     private const int RareSweepsPerGrace = 2;
@@ -105,21 +135,28 @@ internal sealed class Replicator
 
     public UnreplicatedData Lost { get; }
 
-    /// <summary>Set by a host whose clock jumps, where each jump would be followed by a sweep over all buckets.</summary>
+    /// <summary>
+    /// True if sweeps run only a few times per grace period. A host with a virtual clock sets it, because each jump of that clock would
+    /// otherwise cause a sweep over all buckets.
+    /// </summary>
     public bool SweepsRarely { get; set; }
 
-    /// <summary>The placement with what members have said of their clocks, disks and buckets.</summary>
+    /// <summary>
+    /// Adds to a placement what the members have announced: which of them can't write, and which are still copying buckets.
+    /// </summary>
     public Placement Adjust(Placement placement) => placement.WithOff(Clock.Off).WithLacking(_lacked.All);
 
     /// <summary>Records an announcement that arrives while the disk is full. It takes effect with the next placement.</summary>
     public void OnLackedWhileDiskIsFull(NodeId from, BucketsLacked lacked) => _lacked.OnTold(from, lacked.Buckets);
 
     /// <summary>
-    /// Some cells of the bucket are lost. This node copies it as a new owner would, and refuses nothing there as too old.
+    /// Recovers from the loss of some cells of a bucket. This node copies the bucket as a new owner would, and no longer rejects anything
+    /// in it as too old.
     /// </summary>
     public void CopyAgain(Bucket bucket)
     {
-        // Its further writes would lie beyond a gap for good if no other owner had seen the earlier ones.
+        // If no other owner has this node's earlier writes, its further writes would stay beyond a permanent gap. A new writer ID avoids
+        // that.
         var written = bucket.Context.Highest(_store.Writer);
         var owners = _call.Placement.Map.HomeOwners(bucket.Number).ToArray();
         if (written > 0 && !owners.Any(owner => Acks.IsOnDisk(owner, bucket.Number, new WriteRange(1, written)))) _writer.Renew();
@@ -127,18 +164,20 @@ internal sealed class Replicator
         Collector.ForgetHorizon();
         Acks.Forget(bucket.Number);
         var asked = InitialSync.BeginAgain(bucket.Number);
-        // An exchange that is under way has compared the bucket as it was.
+        // An exchange that is in progress compared the bucket before the loss, so it must start over.
         foreach (var peer in owners.Where(owner => owner != _call.Self && !_call.Placement.IsDown(owner)).Union(asked))
             Repairer.OpenAnew(peer);
         Repairer.Forget(bucket.Number);
     }
 
-    /// <summary>The members or the ring changed; <paramref name="previous"/> is null where the node begins to take part.</summary>
+    /// <summary>
+    /// Handles a change of the members or the ring. <paramref name="previous"/> is null when the node has just joined the cluster.
+    /// </summary>
     public void OnPlacement(Placement? previous)
     {
         var placement = _call.Placement;
         var (returned, strangers) = _peers.OnPlacement(placement);
-        // Until it has exchanged state with somebody it is as if it had just started, whomever it hears of next.
+        // Until this node has exchanged state with some peer, it treats each newly reachable set of members as it would at startup.
         var begins = previous is null || (!Readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
         var awaited = begins ? placement.LivePeers.ToList() : returned;
         _lacked.Retract(awaited.Union(strangers));
@@ -156,10 +195,16 @@ internal sealed class Replicator
         Copied.OnPlacement(previous, returned);
     }
 
-    /// <summary>True once this node has had, since its start, all that the member held for it at some moment.</summary>
+    /// <summary>
+    /// Returns true if this node has completed a repair with the peer since startup, and so has received everything that the peer stored
+    /// for it at that time.
+    /// </summary>
     public bool HasCopiedFrom(NodeId peer) => Copied.Has(peer);
 
-    /// <summary>The node was suspended. Others may have planned in its place, so first it hears where they are.</summary>
+    /// <summary>
+    /// Repairs with all live peers after this process was suspended. They may have planned in its place, so it must catch up before it
+    /// plans again.
+    /// </summary>
     public void AskAfterPause(TimeSpan away)
     {
         var peers = _call.Placement.LivePeers.ToList();
@@ -167,7 +212,7 @@ internal sealed class Replicator
         Readiness.Await(peers, away);
     }
 
-    /// <summary>Takes a message of replication, and passes over any other.</summary>
+    /// <summary>Handles a replication message, and ignores any other message.</summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
         Views.Note(from, message);
@@ -177,10 +222,12 @@ internal sealed class Replicator
         PassOn();
     }
 
-    /// <summary>Gossip has waited for its round.</summary>
     public void OnGossipDue() => _gossip.OnTimer();
 
-    /// <summary>Time has passed: for what others wait for, or this node itself. Before planning.</summary>
+    /// <summary>
+    /// Handles the timeouts and retries that can unblock this node or its peers. It runs before planning, so that planning sees the
+    /// results.
+    /// </summary>
     public void TendExchanges()
     {
         InitialSync.Expire();
@@ -198,7 +245,7 @@ internal sealed class Replicator
         foreach (var (bucket, peer) in Acks.TakeOverdue()) Repairer.Mend(peer, bucket);
     }
 
-    /// <summary>Time has passed: for what is deleted, handed over and compared in the background. After planning.</summary>
+    /// <summary>Runs the background work: garbage collection, handoff, periodic repair and monitoring. It runs after planning.</summary>
     public void TendData(Func<int, bool> isComplete)
     {
         Lost.Tend();
@@ -209,14 +256,17 @@ internal sealed class Replicator
         MissingCopies.Tend();
     }
 
-    /// <summary>Ends what an input has completed; before planning.</summary>
+    /// <summary>Applies the consequences of the exchanges and handoffs that this turn has completed. It runs before planning.</summary>
     public void Settle()
     {
         PassOn();
         EndInitialSync();
     }
 
-    /// <summary>Makes one record of all that was written since the last, and spreads it.</summary>
+    /// <summary>
+    /// Appends one log record with everything written since the previous record, and sends the new writes to the other owners by push or
+    /// gossip.
+    /// </summary>
     public void Commit()
     {
         var gossip = Acks.Push(_store.Commit(_call.Outbox));
@@ -332,8 +382,8 @@ internal sealed class Replicator
         _listener.OnReady();
     }
 
-    // After a start without an answer from each other member, this node may have lost writes that it once sent, and nobody who was asked
-    // knows.
+    // If some member didn't respond after a restart, it may have writes of this node that the local disk has lost. A new writer ID keeps
+    // their sequence numbers from being used twice.
     private void BecomeReady()
     {
         Clock.EndWait();
@@ -342,7 +392,8 @@ internal sealed class Replicator
         _listener.OnDutiesChanged();
     }
 
-    // Where nobody could tell which writes this node made before it dropped a bucket, they must not be taken for the next ones.
+    // If this node wrote to a bucket before dropping it, and no peer has returned those writes, it takes a new writer ID. Otherwise its
+    // next writes could be confused with the old writes.
     private void EndInitialSync()
     {
         var done = InitialSync.TakeDone();
@@ -351,7 +402,7 @@ internal sealed class Replicator
         _listener.OnSynced(done.Select(static one => one.Bucket));
     }
 
-    // What one part has done and others must know of.
+    // Components queue their events instead of calling each other. This method delivers those events.
     private void PassOn()
     {
         while (Handoff.TryTakeDropped(out var bucket)) OnDropped(bucket);
@@ -377,7 +428,7 @@ internal sealed class Replicator
         if (!exchange.IsMend && Takeover.OnExchanged(peer) is { } taken) _listener.OnSynced(taken.Members);
     }
 
-    // A member with a full disk answers no exchange until it has room again, so it is not waited for as a slow member is.
+    // A member with a full disk can't respond to an exchange until it has space again, so it doesn't get the long timeout of a slow member.
     private void OnOff(NodeId from, ClockOff off)
     {
         if (off.IsDiskFull)
@@ -389,7 +440,8 @@ internal sealed class Replicator
         if (Clock.OnOff(from, off)) OnClocks();
     }
 
-    // A member that says itself that it is ahead cannot complete an exchange, and must not keep this node from working.
+    // An exchange can't complete with a member whose timestamps are too far ahead. If the member itself admits that, this node stops
+    // waiting for it.
     private void OnRepairRefused(NodeId from)
     {
         if (!Clock.AcceptsWrites || !Clock.Off.Contains(from)) return;
@@ -397,7 +449,7 @@ internal sealed class Replicator
         if (Readiness.OnExchanged(from, isDown: true)) BecomeReady();
     }
 
-    // Whose clock is off acts for nothing: others plan what it planned, or it plans again.
+    // A member that can't write isn't an acting owner. So when that status changes, other nodes take over its planning or give it back.
     private void OnClocks()
     {
         _call.See(Adjust(_call.Placement));
@@ -423,7 +475,9 @@ internal sealed class Replicator
         _memory.OnPushed(from);
     }
 
-    // Copying a history takes minutes. A workflow that began meanwhile is whole here. For any other, its bucket is copied next.
+    // An acknowledgment normally covers all writes up to a sequence number, but a new owner can take minutes to copy the earlier writes. So
+    // it also acknowledges the range that it has beyond the gap, which fully covers any workflow that started meanwhile. If the frame
+    // belongs to an older workflow, its bucket is copied next.
     private void Acknowledge(NodeId writer, DeltaFrame frame)
     {
         const int BeyondGapMax = 1_024;
@@ -437,7 +491,7 @@ internal sealed class Replicator
 
         _call.Send(writer, ack);
 
-        // Nothing is found for a tombstone, which needs no earlier write.
+        // `Find` returns null for a tombstone, which needs no earlier write.
         bool MayLackEarlier(Cell cell) => bucket.Find(cell.Key.Workflow) is { } cells
             && (bucket.Find(cells.RootId)?.Submission is null || cells.Submission is null
                 || cells.FirstWriteOf(frame.Writer) < ack.BeyondGap.First);
@@ -447,13 +501,15 @@ internal sealed class Replicator
     {
         if (Repairer.Declines(cells))
         {
-            // Its sender is to hear how full this node is.
+            // This makes sure that the sender gets a report of how full this node is.
             _memory.OnPushed(from);
             return;
         }
 
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells), cells.Frame.Context)) return;
+
+        // A new owner, or the recipient of a handoff, adopts the sender's low-water mark together with the data.
         var isCopy = InitialSync.IsUnderWay(cells.Frame.Bucket) || !_call.Placement.Holds(from, cells.Frame.Bucket);
         if (isCopy && cells is { Last: true, Frame.Context: { } seen }) Collector.OnCopied(cells.Frame.Bucket, cells.Floor, seen);
         Collector.OnFloorOffered(cells.Frame.Bucket, cells.Floor);
@@ -461,13 +517,15 @@ internal sealed class Replicator
         _writer.CheckRollback(from);
         PassOn();
         if (!cells.Last || cells.Frame.Context is not { } theirs || _store.Find(cells.Frame.Bucket) is not { } bucket) return;
-        // What the sender has seen, its disk holds: as good as the ack of a push that was lost.
+        // The sender has on disk all writes in its context, so the context can replace a lost acknowledgment. This node acknowledges the
+        // sender's writes in turn.
         Acks.OnAck(from, bucket.Number, _store.Writer, theirs.SeenUpTo(_store.Writer));
         foreach (var writer in theirs.Vector.Keys.ToList())
             _call.Send(from, new PushAck(bucket.Number, writer, Math.Max(bucket.Context.SeenUpTo(writer), Intake.SkippedUpTo(writer))));
     }
 
-    // Repair that was opened here and hand-off send what a member lacked when it was last heard of: not what it was sent since.
+    // Repair and handoff send a peer whatever it was missing at its last response. This call keeps them from resending what the peer has
+    // fetched since then.
     private void OnToldAll(NodeId asker, int bucket)
     {
         Repairer.OnToldAll(asker, bucket);

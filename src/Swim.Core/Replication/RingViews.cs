@@ -5,18 +5,18 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Which ring each member has, as it said with its last answer to a repair. Members that differ for longer than a change takes to spread do not know of the same
-/// members, or are of versions that place otherwise.
+/// Remembers which ring each peer reported in its latest repair response, for diagnostics. If a peer's ring differs for longer than a
+/// change takes to spread, the two nodes either know different members or run versions that place buckets differently.
 /// </summary>
 internal sealed class RingViews(ReplicaCall call)
 {
     private readonly SortedDictionary<NodeId, ulong> _said = [];
 
-    /// <summary>The members that are up and said last that they have another ring than this node has now, ascending.</summary>
+    /// <summary>The live peers whose last reported ring differs from this node's current ring, ordered by ID.</summary>
     public IReadOnlyList<NodeId> Differing =>
         [.. _said.Where(said => said.Value != call.Placement.Map.Fingerprint && !call.Placement.IsDown(said.Key)).Select(static said => said.Key)];
 
-    /// <summary>A message of a member; strangers are not taken note of.</summary>
+    /// <summary>Records the ring in a repair response. Other messages, and messages from unknown nodes, are ignored.</summary>
     public void Note(NodeId from, PeerMessage message)
     {
         var ring = message switch { RepairGroups groups => groups.Ring, RepairDigests digests => digests.Ring, _ => 0UL };

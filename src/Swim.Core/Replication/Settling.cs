@@ -5,13 +5,15 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Whether a rollout may stop the next node, now that this one has started: it has exchanged its buckets with every member that is not
-/// dead, on the present ring, and no member that is up leaves or copies. <see cref="InitialSync"/> cannot tell, since it gives up on a
-/// silent member. Once settled, a node stays so.
+/// Decides whether a rolling deployment may stop the next node, now that this node has started. That is safe once this node has repaired
+/// with every live member on the current ring, and no live member is leaving or still copying. <see cref="InitialSync"/> can't decide this,
+/// because it gives up on a member that doesn't respond. Once the node is ready, it stays ready.
 /// </summary>
 internal sealed class Settling(ReplicaCall call, Readiness readiness, InitialSync initialSync, LackedBuckets lacked, Repairer repairer)
 {
-    /// <summary>For so long nothing may be in the way: a member says that it copies only after a second of it.</summary>
+    /// <summary>
+    /// The time for which there must be no obstacle. A member announces that it is copying only after it has done so for a second.
+    /// </summary>
     public static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(200);
@@ -20,16 +22,16 @@ internal sealed class Settling(ReplicaCall call, Readiness readiness, InitialSyn
     private long _lookAt;
     private long? _calmSince;
 
-    /// <summary>What it waits for, as a sentence; null once it is settled.</summary>
+    /// <summary>A sentence that says what the node is waiting for, or null once it is ready.</summary>
     public string? WhyNot { get; private set; } = "The node has not exchanged its data with the other members yet.";
 
-    /// <summary>All that the peer held is here, and both were on that ring.</summary>
+    /// <summary>Records that a repair has fetched everything that the peer stored, while both nodes used this ring.</summary>
     public void OnExchanged(NodeId peer, ulong ring)
     {
         if (WhyNot is not null) _exchangedOnRing[peer] = ring;
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Reevaluates <c>WaitReason</c> periodically, until the node is ready.</summary>
     public void Tend()
     {
         if (WhyNot is null || call.Now.Ticks < _lookAt) return;
@@ -51,7 +53,7 @@ internal sealed class Settling(ReplicaCall call, Readiness readiness, InitialSyn
         if (!IsRingCurrent(placement)) return "The members have changed, and the ring has not followed yet.";
         if (initialSync.Count > 0) return $"The node is still copying {initialSync.Count} buckets.";
         if (awaited.Count > 0) return $"The node has not exchanged its data with member {placement.NameOf(awaited[0])} yet.";
-        // A node whose network does not work yet takes all others for dead.
+        // A node whose network doesn't work yet considers all other members dead, and must not report that it is ready.
         if (peers.Count == 0 && placement.Map.Members.Length > 1) return "The node reaches no other member. Start one, or remove those that are gone.";
         if (First(peers, lacked.All.ContainsKey) is { } copier) return $"Member {copier} is still copying.";
         return readiness.IsReady ? null : "The node does not plan yet.";

@@ -4,8 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// The buckets that this node plans because their planner has gone down. That planner's last writes may have reached only another owner, so
-/// this node repairs with those owners first. It waits no longer than <see cref="ReplicaSettings.ReadyTimeout"/>, and serves commands meanwhile.
+/// Delays planning in the buckets that this node takes over from a planner that has gone down. That planner's last writes may have reached
+/// only some other owner, so this node first repairs with the remaining owners. It waits for at most
+/// <see cref="ReplicaSettings.ReadyTimeout"/>, and serves commands in the meantime.
 /// </summary>
 internal sealed class Takeover(ReplicaCall call)
 {
@@ -13,10 +14,12 @@ internal sealed class Takeover(ReplicaCall call)
     private BucketSet _buckets = new();
     private long _deadline;
 
-    /// <summary>True while the bucket must not be planned.</summary>
+    /// <summary>Returns true while the bucket must not be planned.</summary>
     public bool IsUnderWay(int bucket) => _awaited.Count > 0 && _buckets.Contains(bucket);
 
-    /// <summary>The members have changed. Gives the owners with which an exchange has to begin now.</summary>
+    /// <summary>
+    /// Starts a takeover for each bucket whose planner has gone down. Returns the owners with which the caller must open an exchange.
+    /// </summary>
     public SortedSet<NodeId> OnPlacement(Placement previous)
     {
         var now = call.Placement;
@@ -35,10 +38,10 @@ internal sealed class Takeover(ReplicaCall call)
         return owners;
     }
 
-    /// <summary>An exchange with that member has ended. Gives the buckets that may be planned now, if any.</summary>
+    /// <summary>Records a finished exchange. Returns the buckets that may now be planned, or null if the takeover isn't over.</summary>
     public BucketSet? OnExchanged(NodeId peer) => _awaited.Remove(peer) && _awaited.Count == 0 ? End() : null;
 
-    /// <summary>Time has passed. Gives the buckets that may be planned now, if any.</summary>
+    /// <summary>Ends the takeover if its deadline has passed. Returns the buckets that may now be planned, or null.</summary>
     public BucketSet? Expire() => _awaited.Count > 0 && call.Now.Ticks >= _deadline ? End() : null;
 
     private BucketSet End()

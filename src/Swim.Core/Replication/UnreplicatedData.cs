@@ -8,29 +8,40 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Replication;
 
-/// <summary>Asks what the receiver has seen of a bucket.</summary>
+/// <summary>
+/// Requests the receiver's causal context for a bucket, which is the set of writes that it has seen there. A node that was removed from the
+/// cluster sends it to check its old data.
+/// </summary>
 public sealed record ContextAsk(int Bucket) : PeerMessage;
 
-/// <summary>All that the sender has seen of a bucket; on its disk.</summary>
+/// <summary>
+/// Responds to a <c>ContextAsk</c> with all writes that the sender has seen in the bucket. Those writes are on the sender's disk.
+/// </summary>
 public sealed record ContextTell(int Bucket, DotContext Context) : PeerMessage;
 
 /// <summary>
-/// This node was removed and began anew; of what it held before, so much is held by no owner that can be reached. It takes part in
-/// nothing and lies in the node's directory until others hold it or somebody deletes it.
+/// Reports how much of this node's old data no reachable owner has. The node was removed from the cluster and restarted empty. The old data
+/// isn't used, and stays in the node's directory until the owners have it or an operator deletes it.
 /// </summary>
 public sealed record CellsLost(int Cells, int Workflows) : Notice;
 
-/// <summary>All that was put aside is held by others: its files may go.</summary>
+/// <summary>
+/// Tells the host that the owners have seen all of the quarantined data from before this node's removal, so its files can be deleted.
+/// </summary>
 public sealed record AsideCovered : Output;
 
 /// <summary>
-/// What a node held before it was removed. Each bucket's home owners are asked for their contexts: what they have seen
-/// they hold, or have forgotten for good reason. What none of them has seen stays here, is counted, and is asked about again, now and
-/// then and whenever an owner is back. It is never merged: the cluster may have forgotten the workflows it tells of.
+/// Finds out whether the data that this node stored before it was removed from the cluster also exists on other nodes. That data is
+/// quarantined and never merged, because the cluster may have deleted its workflows since.
 /// </summary>
+/// <remarks>
+/// The class requests each bucket's causal context from the home owners. A write in an owner's context is either stored there or was
+/// deleted on purpose, so it is covered. Writes that no owner has seen are counted and reported to the operator. They are checked again
+/// periodically, and whenever an owner returns.
+/// </remarks>
 internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
 {
-    /// <summary>Buckets asked about at once.</summary>
+    /// <summary>The maximum number of buckets that are requested in one round.</summary>
     public const int AskedMax = 64;
 
     private static readonly TimeSpan AskPeriod = TimeSpan.FromSeconds(1);
@@ -40,32 +51,32 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
     private (int Cells, int Workflows) _told;
     private long _askDue, _againDue;
 
-    /// <summary>The cells that no owner was found to have seen.</summary>
+    /// <summary>The old cells that no owner is known to have seen.</summary>
     public IEnumerable<Cell> Cells => _uncovered.Values.SelectMany(static bucket => bucket.Cells);
 
-    /// <summary>How many those are.</summary>
+    /// <summary>The number of those cells, including archived cells.</summary>
     public int CellCount => _uncovered.Values.Sum(static bucket => bucket.Cells.Count + bucket.Sealed.Sum(static sums => sums.Cells));
 
-    /// <summary>Of how many workflows those are.</summary>
+    /// <summary>The number of workflows to which those cells belong.</summary>
     public int WorkflowCount => _uncovered.Values.Sum(static bucket => bucket.Workflows);
 
-    /// <summary>Takes in a log that was put aside; before <see cref="Begin"/>.</summary>
+    /// <summary>Receives the contents of a quarantined log. All logs must be read before <see cref="Begin"/> is called.</summary>
     public LogReceiver Receiver => _store.Receiver with { OnBlock = RecoverBlock, OnAllDamaged = static () => { } };
 
-    /// <summary>All logs were taken in.</summary>
+    /// <summary>Starts the check, after all quarantined logs have been read.</summary>
     public void Begin()
     {
         foreach (var bucket in _store.WorkflowBuckets.Where(static bucket => bucket.CellCount > 0))
             Of(bucket.Number).Cells.AddRange(bucket.Cells);
-        // It would keep each cell a second time, and for good.
+        // The store is replaced, because it would otherwise keep a second copy of every cell forever.
         _store = new CellStore(new HybridLogicalClock());
     }
 
-    /// <summary>Another node asks what this one has seen.</summary>
+    /// <summary>Responds to a peer that is checking its own old data.</summary>
     public void OnAsk(NodeId from, ContextAsk ask) =>
         call.Send(from, new ContextTell(ask.Bucket, store.Find(ask.Bucket)?.Context.Clone() ?? new DotContext()));
 
-    /// <summary>An owner has seen so much.</summary>
+    /// <summary>Removes the cells that an owner has seen, and tells the host when none remain.</summary>
     public void OnTell(NodeId from, ContextTell told)
     {
         if (!_uncovered.TryGetValue(told.Bucket, out var bucket) || !call.Placement.Map.IsHomeOwner(told.Bucket, from)) return;
@@ -76,7 +87,9 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
         if (_uncovered.Count == 0) call.Outbox.Add(new AsideCovered());
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>
+    /// Requests contexts from the owners that haven't responded. Once all reachable owners have responded, reports what remains.
+    /// </summary>
     public void Tend()
     {
         if (_uncovered.Count == 0 || call.Now.Ticks < _askDue) return;
@@ -94,7 +107,8 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
         AskAgain();
     }
 
-    // Its history is not read: the highest writes say whether an owner has all of it. If none has, all of it is counted.
+    // History files aren't read. The highest archived write of each writer shows whether an owner has all of the archived cells. If no
+    // owner does, all of them are counted.
     private void RecoverBlock(int number, ReadOnlyMemory<byte> block)
     {
         _store.RecoverBlock(block);
@@ -105,7 +119,6 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
 
     private Uncovered Of(int bucket) => _uncovered.TryGetValue(bucket, out var known) ? known : _uncovered[bucket] = new Uncovered();
 
-    // All that can be reached have answered.
     private void TellOfLost()
     {
         if ((CellCount, WorkflowCount) is var found && found == _told) return;

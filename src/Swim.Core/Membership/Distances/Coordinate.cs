@@ -4,24 +4,28 @@ using System.Collections.Immutable;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Where a node stands in a space in which distances are round trips: Vivaldi (Dabek, Cox, Kaashoek, Morris 2004) with a height for the way
-/// to the node's own door (section 5.4) and an adjustment for what no such space can show (Lee, Guha, Sahu 2010). Immutable, always finite and in range.
-/// It is a guess, never state that is merged.
+/// A node's network coordinate: its position in a space in which distance predicts round-trip time. Nodes exchange coordinates in their
+/// acks, so any node can estimate the latency between any two members. A coordinate is only an estimate, and never part of merged state. It
+/// is immutable, and its values are always finite and in range.
 /// </summary>
+/// <remarks>
+/// The model is Vivaldi (Dabek, Cox, Kaashoek, Morris 2004). It includes a height for the latency of the node's access link (section 5.4),
+/// and an adjustment for errors that no Euclidean space can represent (Lee, Guha, Sahu 2010).
+/// </remarks>
 public sealed class Coordinate
 {
-    /// <summary>Dimensions besides the height.</summary>
+    /// <summary>The number of dimensions, not counting the height.</summary>
     public const int Dimensions = 8;
 
-    /// <summary>The worst error: of a node that has measured nothing yet.</summary>
+    /// <summary>The maximum error, which is that of a node without measurements.</summary>
     public const double ErrorMax = 1.5;
 
-    /// <summary>Encoded, in bytes: form, 8 components, height, error, adjustment.</summary>
+    /// <summary>The encoded size in bytes: the format version, 8 components, the height, the error and the adjustment.</summary>
     public const int EncodedBytes = 1 + 3 * Dimensions + 3 + 2 + 3;
 
     internal const double HeightMinMs = 0.01;
 
-    // No two places on earth are half as far apart: what lies beyond was made up.
+    // No round trip on earth takes even half this long, so a larger value is bogus.
     private const double BoundMs = 5_000;
     private const byte Form = 1;
     private const int ErrorUnits = 32_768;
@@ -32,20 +36,22 @@ public sealed class Coordinate
     private Coordinate(ImmutableArray<double> place, double heightMs, double error, double adjustmentMs) =>
         (_place, HeightMs, Error, AdjustmentMs) = (place, heightMs, error, adjustmentMs);
 
-    /// <summary>Of a node that has measured nothing yet.</summary>
+    /// <summary>Gets the coordinate of a node without measurements.</summary>
     public static Coordinate Origin { get; } = new([.. new double[Dimensions]], HeightMinMs, ErrorMax, 0);
 
-    /// <summary>How wrong its predictions are, as a part of the round trip: from 0 to <see cref="ErrorMax"/>.</summary>
+    /// <summary>
+    /// Gets the error of this coordinate's predictions relative to the round-trip time, from 0 to <see cref="ErrorMax"/>.
+    /// </summary>
     public double Error { get; }
 
-    /// <summary>The way to the node's own door, in milliseconds; above 0.</summary>
+    /// <summary>The latency of the node's access link, in milliseconds. It is always positive.</summary>
     internal double HeightMs { get; }
 
     internal double AdjustmentMs { get; }
 
     internal ReadOnlySpan<double> Place => _place.AsSpan();
 
-    /// <summary>The round trip to expect between two nodes; the same from either side.</summary>
+    /// <summary>Returns the expected round-trip time between two nodes. The result is symmetric.</summary>
     public TimeSpan DistanceTo(Coordinate other)
     {
         var plain = PlainMsTo(other);
@@ -61,16 +67,18 @@ public sealed class Coordinate
         return Math.Sqrt(sum) + HeightMs + other.HeightMs;
     }
 
-    /// <summary>One with these parts; null where a part is no number or out of range.</summary>
+    /// <summary>Creates a coordinate, or returns null if a value is NaN or out of range.</summary>
     internal static Coordinate? TryMake(ReadOnlySpan<double> place, double heightMs, double error, double adjustmentMs)
     {
-        // NaN fails every comparison, and infinities these.
+        // The comparisons are written so that both NaN and infinity fail them.
         foreach (var component in place) if (!(Math.Abs(component) <= BoundMs)) return null;
         var isInRange = heightMs is >= HeightMinMs and <= BoundMs && error is >= 0 and <= ErrorMax && Math.Abs(adjustmentMs) <= BoundMs;
         return isInRange && place.Length == Dimensions ? new Coordinate([.. place], heightMs, error, adjustmentMs) : null;
     }
 
-    /// <summary>In whole microseconds, big endian, three bytes each: a form in which no value but numbers can be written.</summary>
+    /// <summary>
+    /// Encodes the distances as whole microseconds in three big-endian bytes each. This format can't represent NaN or infinity.
+    /// </summary>
     internal byte[] Encode()
     {
         var bytes = new byte[EncodedBytes];
@@ -83,7 +91,7 @@ public sealed class Coordinate
         return bytes;
     }
 
-    /// <summary>Reads what <see cref="Encode"/> wrote; null for anything else.</summary>
+    /// <summary>Decodes the output of <see cref="Encode"/>, or returns null if the bytes are invalid.</summary>
     internal static Coordinate? TryDecode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length != EncodedBytes || bytes[0] != Form) return null;

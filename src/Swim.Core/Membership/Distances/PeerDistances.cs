@@ -2,36 +2,36 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>How far a member is.</summary>
-/// <param name="Id">The member.</param>
-/// <param name="Latest">The latest round trip that was measured.</param>
-/// <param name="MeasuredTicks">Monotonic time of that.</param>
-/// <param name="Coordinate">Where it stands by its own word; null when it has said nothing of use.</param>
+/// <summary>The measured network distance from this node to a member.</summary>
+/// <param name="Id">The member's ID.</param>
+/// <param name="Latest">The latest measured round-trip time.</param>
+/// <param name="MeasuredTicks">The monotonic time of that measurement.</param>
+/// <param name="Coordinate">The coordinate that the member has reported, or null if it has reported no valid coordinate.</param>
 public sealed record PeerDistance(NodeId Id, TimeSpan Latest, long MeasuredTicks, Coordinate? Coordinate);
 
 /// <summary>
-/// What this node measures of its way to the others, and its own coordinate made of it. One entry for each member that answered, so bounded by
-/// the table. Owned by one loop.
+/// Records the round-trip times that probes measure, and uses them to update this node's network coordinate. It has one entry for each
+/// member that has responded, so the member table bounds its size. It is used only by the membership loop.
 /// </summary>
 internal sealed class PeerDistances(NodeId self)
 {
     private readonly SortedDictionary<NodeId, Peer> _peers = [];
-    // Its own: where nodes stand must not change whom they probe.
+    // Vivaldi has its own random generator, so that coordinates don't affect which members are probed.
     private readonly Vivaldi _vivaldi = new(new Prng(StableHash.Of(self.Value, Coordinate.Dimensions)));
     private byte[]? _encoded;
 
-    /// <summary>Where this node stands.</summary>
     public Coordinate Own => _vivaldi.Own;
 
-    /// <summary>The same as acks carry it.</summary>
+    /// <summary>The local coordinate in the form that acks carry.</summary>
     public ReadOnlyMemory<byte> Encoded => _encoded ??= Own.Encode();
 
-    /// <summary>All that was measured, ascending by id.</summary>
+    /// <summary>The measurements of all peers, ordered by ID.</summary>
     public IReadOnlyList<PeerDistance> All => [.. _peers.Select(static peer => peer.Value.At(peer.Key))];
 
     /// <summary>
-    /// A direct answer took this long and was in time; <paramref name="told"/> is the coordinate in it, empty where there was none. False when that one cannot be used.
-    /// The median of the latest three round trips to the peer counts: one that was held up moves nothing (Ledlie et al. 2007, section 4).
+    /// Records a direct, timely ack. <paramref name="told"/> is empty if the ack had no coordinate. Returns false if the coordinate is
+    /// invalid. The update uses the median of the last three round trips, so that one delayed packet has no effect (Ledlie et al. 2007,
+    /// section 4).
     /// </summary>
     public bool OnRoundTrip(NodeId id, TimeSpan took, ReadOnlySpan<byte> told, Now now)
     {
@@ -44,12 +44,12 @@ internal sealed class PeerDistances(NodeId self)
         return true;
     }
 
-    /// <summary>A new life of the peer, or none: it may stand elsewhere.</summary>
+    /// <summary>Discards the measurements of a peer that has restarted or left, because it may now be somewhere else.</summary>
     public void Forget(NodeId id) => _peers.Remove(id);
 
     private sealed class Peer
     {
-        // What is not there yet: of one the median is itself, of two the shorter.
+        // These initial values make the median of one sample that sample, and the median of two samples the shorter one.
         private TimeSpan _latest = TimeSpan.MinValue;
         private TimeSpan _before = TimeSpan.MaxValue;
         private TimeSpan _first;

@@ -3,9 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// A node's own coordinate, moved by each round trip that it measures as a spring would: Vivaldi (Dabek et al. 2004) section 3.4, with its constants.
-/// Gravity towards the origin keeps the whole from drifting away (Ledlie, Gardner, Seltzer 2007, section 5.2), weak enough to leave distances alone.
-/// Owned by one loop.
+/// Maintains this node's network coordinate with the Vivaldi algorithm (Dabek et al. 2004, section 3.4, with its constants). Each measured
+/// round trip acts like a spring that moves the coordinate toward or away from the peer. A weak gravity toward the origin keeps the whole
+/// system from drifting, without distorting distances (Ledlie, Gardner, Seltzer 2007, section 5.2). It is used only by the membership loop.
 /// </summary>
 internal sealed class Vivaldi(Prng prng)
 {
@@ -18,11 +18,12 @@ internal sealed class Vivaldi(Prng prng)
 
     private readonly Queue<double> _misses = [];
 
-    /// <summary>Where this node stands.</summary>
+    /// <summary>This node's current coordinate.</summary>
     public Coordinate Own { get; private set; } = Coordinate.Origin;
 
     /// <summary>
-    /// The round trip to a node at <paramref name="other"/> took so many milliseconds. False, and nothing changes, when that is no round trip or leads nowhere.
+    /// Updates the coordinate with a round trip to the node at <paramref name="other"/>. Returns false, and keeps the coordinate, if the
+    /// measurement or the result is out of range.
     /// </summary>
     public bool Move(Coordinate other, double tookMs)
     {
@@ -40,7 +41,7 @@ internal sealed class Vivaldi(Prng prng)
         return true;
     }
 
-    // Away from the other where the force is positive. The height takes its share of it.
+    // A positive force moves this node away from the other node. The height takes its share of the force, and the new height is returned.
     private double Push(Span<double> place, double height, Coordinate other, double forceMs)
     {
         Span<double> way = stackalloc double[Coordinate.Dimensions];
@@ -59,7 +60,8 @@ internal sealed class Vivaldi(Prng prng)
         for (var i = 0; i < place.Length; i++) place[i] -= place[i] * pull;
     }
 
-    // Two nodes at one place part in any direction.
+    // Stores the unit vector from the other node in `direction`, and returns the distance. Two nodes at the same position separate in a
+    // random direction.
     private double Direction(ReadOnlySpan<double> from, ReadOnlySpan<double> other, Span<double> way)
     {
         var length = Length(from, other, way);

@@ -4,10 +4,27 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// SWIM's failure detector (section 3.1): each period one member is pinged; after a silent timeout the ping is repeated and k helpers
-/// are asked to ping too; after a second one the member is suspected. Dead members are pinged as well, ever more rarely but for ever:
-/// without that the detector could never correct itself after a long partition.
+/// SWIM's failure detector (section 3.1), which finds unresponsive members by probing them. It also probes on behalf of other nodes.
+/// <c>MembershipCore</c> passes it the probe messages and timers, and it reports failures to the <c>Roster</c>.
 /// </summary>
+/// <remarks>
+/// A probe has these steps:
+/// <list type="number">
+/// <item><c>OnPeriod</c> sends a <c>Ping</c> to the next member in <c>ProbeOrder</c>. An <c>Ack</c> ends the probe at any step
+/// (<c>OnAck</c>).</item>
+/// <item>After the direct timeout, <c>ProbeIndirectly</c> repeats the ping over UDP and gRPC, and sends <c>PingReq</c> to a few helpers. A
+/// helper (<c>OnPingReq</c>) pings the target, and relays its <c>Ack</c> or sends a <c>Nack</c>.</item>
+/// <item>After the indirect timeout, <c>OnProbeFailed</c> checks whether this node may be at fault, and probes again if so.</item>
+/// <item>Otherwise it calls <c>Roster.Suspect</c>, and <c>NotifySuspect</c> tells the member, so that it can refute the suspicion.</item>
+/// </list>
+/// <para>The invariants are:</para>
+/// <list type="bullet">
+/// <item>This node's probe suspects a member only after both the direct and the indirect timeout, and never if the local loop stalled
+/// during the probe.</item>
+/// <item>Dead members are pinged too, at growing intervals but without end. Otherwise a false death could never be corrected after a long
+/// partition.</item>
+/// </list>
+/// </remarks>
 internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbes streams, SwimOptions options, Prng prng, LoopWatch watch, LossMeter loss)
 {
     private const int NackPercent = 80;
@@ -18,17 +35,19 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
     private readonly SelfDoubt _doubt = new(options);
     private int _beats;
 
-    /// <summary>A protocol period is over: pings the next member in turn, unless poor health stretches the time between probes.</summary>
+    /// <summary>
+    /// Probes the next member at the end of a protocol period. A node with a poor health score skips that many periods between probes.
+    /// </summary>
     public void OnPeriod(Now now, Outbox outbox)
     {
         if (_beats++ < roster.Health.Score) return;
         _beats = 0;
-        // One that is awaited for longer than a period is not pinged again meanwhile.
+        // A member whose earlier probe has been running for more than a period isn't probed again in the meantime.
         if (roster.Table.Find(roster.Order.Next()) is not { } target || _book.FindWatch(target.Id) is { } earlier && now.Since(earlier.StartedTicks) > options.ProtocolPeriod) return;
         Watch(target, isSecond: false, now, outbox);
     }
 
-    /// <summary>Pings the members that this node has a reason to look at before their turn.</summary>
+    /// <summary>Probes the members in <c>Roster.PendingChecks</c> ahead of their regular turn.</summary>
     public void OnChecks(Now now, Outbox outbox)
     {
         foreach (var id in roster.ToCheck)
@@ -39,7 +58,7 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         roster.ToCheck.Clear();
     }
 
-    /// <summary>Pings one of the dead at random.</summary>
+    /// <summary>Pings a random dead member, over both UDP and gRPC.</summary>
     public void OnDeadProbe(Now now, Outbox outbox)
     {
         if (_book.IsFull || roster.Table.Find(roster.Dead.Draw(prng)) is not { } target) return;
@@ -48,18 +67,22 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         SetTimer(MembershipTimer.ProbeEnd, probe, now.After(2 * options.ProtocolPeriod), outbox);
     }
 
-    /// <summary>How long until the next dead member is pinged: a tenth of the time since the latest death, within bounds.</summary>
+    /// <summary>
+    /// Returns the delay until the next dead member is pinged: a tenth of the time since the latest death, within bounds.
+    /// </summary>
     public TimeSpan DeadProbeWait(Now now)
     {
         var wait = now.Since(roster.LastDeathTicks) / DeathAgeParts;
         return wait < options.ProtocolPeriod ? options.ProtocolPeriod : wait > options.DeadProbePeriodMax ? options.DeadProbePeriodMax : wait;
     }
 
-    /// <summary>Answers a ping.</summary>
+    /// <summary>Responds to a ping.</summary>
     /// <param name="message">The ping.</param>
-    /// <param name="senderIsBehind">The sender knows less of itself than this node does: it must hear that.</param>
-    /// <param name="selfIsBehind">The sender knows less of this node, or thought ill of it.</param>
-    /// <param name="outbox">Takes the answer.</param>
+    /// <param name="senderIsBehind">True if the sender's record of itself is outdated, so the ack must include the newer record.</param>
+    /// <param name="selfIsBehind">
+    /// True if the sender's record of this node is outdated or accuses it, so the ack must include this node's record.
+    /// </param>
+    /// <param name="outbox">Receives the ack.</param>
     public void OnPing(in SwimMessage message, bool senderIsBehind, bool selfIsBehind, Outbox outbox)
     {
         if (roster.Table.Find(message.From) is { } sender)
@@ -67,7 +90,10 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         else roster.Reject(RejectReason.UnknownSender, outbox);
     }
 
-    /// <summary>Pings the target for the sender. A target unknown here gets no ping, and the sender its nack in time.</summary>
+    /// <summary>
+    /// Pings the target on behalf of the sender. If the target is unknown here, no ping is sent, and the sender gets a nack after the usual
+    /// time.
+    /// </summary>
     public void OnPingReq(in SwimMessage message, Now now, Outbox outbox)
     {
         if (roster.Table.Find(message.From) is null) roster.Reject(RejectReason.UnknownSender, outbox);
@@ -76,7 +102,7 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         {
             var probe = new Probe(message.Target, ProbePurpose.Relay, now.Ticks, message.From, message.Seq);
             Begin(probe, roster.Table.Find(message.Target), outbox);
-            // One that is slow itself would nack for no fault of the target.
+            // An unhealthy node declines to help, because its nack could be caused by its own slowness.
             var isRecused = roster.Health.Score >= options.RecusalScore;
             if (isRecused) Report(probe, SwimMessageKind.Recusal, outbox);
             var wait = isRecused ? RelayTimeout(message.Target, now) : options.ProbeTimeout * NackPercent / 100;
@@ -84,10 +110,12 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         }
     }
 
-    /// <summary>True while an answer to a ping with this number changes something; late ones are measured.</summary>
+    /// <summary>
+    /// Returns true if an ack with this sequence number would have an effect. That includes late acks, which are still measured.
+    /// </summary>
     public bool Awaits(ulong seq) => _book.Find(seq) is not null || _book.IsEnded(seq);
 
-    /// <summary>An answer, in time or late. Returns the dead member that gave it, or null.</summary>
+    /// <summary>Handles a timely or late ack. Returns the target if it was probed as a dead member, or else null.</summary>
     public MemberRecord? OnAck(in SwimMessage message, Now now, Outbox outbox)
     {
         var isDirect = message.From == message.Target;
@@ -110,25 +138,29 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         return DeadOf(probe!);
     }
 
-    /// <summary>The target answered over gRPC: it lives, and how long that took says nothing of UDP. Returns it where it was dead, or null.</summary>
+    /// <summary>
+    /// Handles an ack over gRPC, which shows that the target is alive but says nothing about UDP latency. Returns the target if it was
+    /// probed as a dead member, or else null.
+    /// </summary>
     public MemberRecord? OnStreamAck(in SwimMessage message, Now now, Outbox outbox)
     {
         roster.IsolationDetector.OnStreamAnswer(now);
-        // Also when it comes after the verdict: whoever talks is not dead.
+        // This also applies after the probe has ended, because a member that responds isn't dead.
         roster.OnPacketOf(message.From, now);
         if (_book.Find(message.Seq) is not { } probe || probe.Target != message.From) return null;
         OnTimely(probe, 0, now, outbox);
         return DeadOf(probe);
     }
 
-    /// <summary>The machine of the target says that nothing listens where it should.</summary>
+    /// <summary>Records that the target's machine refused the gRPC connection, so no process is listening there.</summary>
     public void OnRefused(ulong seq)
     {
         if (_book.Find(seq) is { Purpose: ProbePurpose.Watch } probe) probe.IsRefused = true;
     }
 
     /// <summary>
-    /// A helper had no answer in time, or recused itself: then another is asked. It proves the way to the helper, nothing about the target.
+    /// Handles a helper's nack or recusal. Either proves that the helper is reachable, but says nothing about the target. A helper that
+    /// recuses itself is replaced.
     /// </summary>
     public void OnNack(in SwimMessage message, Outbox outbox)
     {
@@ -137,13 +169,13 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         else if (message.Kind == SwimMessageKind.Recusal) AskInstead(probe, outbox);
     }
 
-    /// <summary>A timer of a probe came back; it is stale if the probe has ended.</summary>
+    /// <summary>Advances a probe when its timer fires. The timer is ignored if the probe has ended.</summary>
     public void OnProbeTimer(NodeTimer timer, Now now, Outbox outbox)
     {
         if (_book.Find(timer.Subject) is not { } probe) return;
         switch ((MembershipTimer)timer.Kind)
         {
-            // The answers may lie unread behind a loop that stood still: no verdict.
+            // If the local loop has stalled, the ack may be waiting unread, so the probe ends without a result.
             case MembershipTimer.ProbeDirect or MembershipTimer.ProbeIndirect when watch.WasInterruptedSince(probe.StartedTicks):
                 _book.End(probe, awaitsLate: false);
                 break;
@@ -166,7 +198,7 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
 
     private MemberRecord? DeadOf(Probe probe) => probe.Purpose == ProbePurpose.Revive ? roster.Table.Find(probe.Target) : null;
 
-    // Answered: the number of the ping that was, 0 when a helper says so or the answer came over gRPC.
+    // `answeredSeq` is the sequence number of the ping that was answered. It is 0 if the ack came through a helper or over gRPC.
     private void OnTimely(Probe probe, ulong answered, Now now, Outbox outbox)
     {
         _book.End(probe, awaitsLate: probe.Purpose == ProbePurpose.Watch, answered);
@@ -179,14 +211,14 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         outbox.Notify(new ProbeAnswered(probe.Target, now.Since(probe.StartedTicks)));
     }
 
-    // What lay unread while the own loop stood still says nothing of the peer.
+    // A round trip isn't measured if the local loop has stalled, because the delay wouldn't be the peer's.
     private void Measure(Probe probe, in SwimMessage message, bool isTimely, Now now, Outbox outbox)
     {
         var sent = probe.SentTicks(message.Seq);
         if (watch.WasInterruptedSince(sent) || roster.Table.Find(probe.Target) is not { State: not MemberState.Left }) return;
         var took = now.Since(sent);
         roster.Timeouts.OnAnswer(probe.Target, took, now);
-        // A late one tells how slow the peer is, not how far.
+        // A late ack shows how slow the peer is, but not how far away it is.
         if (!isTimely) return;
         outbox.Notify(new RoundTripMeasured(probe.Target, took));
         if (!roster.Distances.OnRoundTrip(probe.Target, took, message.Coordinate.Span, now)) roster.Reject(RejectReason.BadCoordinate, outbox);
@@ -194,7 +226,8 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
 
     private void OnSilence(Probe probe, Now now, Outbox outbox)
     {
-        // A refusal is an answer: whoever got it is neither deaf nor slow. One that is heard of all the same is just starting.
+        // A refused connection is a response from the network, so this node is neither isolated nor slow. But if the member has sent a
+        // packet too, it is just starting.
         if (probe.IsRefused && !roster.Traffic.IsHeardSince(probe.Target, probe.StartedTicks))
         {
             if (roster.Suspect(probe.Target, now, outbox, isRefused: true)) Tell(probe.Target, now, outbox);
@@ -210,12 +243,12 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         else if (roster.Suspect(probe.Target, now, outbox)) Tell(probe.Target, now, outbox);
     }
 
-    // A full probe anew and at once: the member's next turn may be far away.
+    // A complete new probe starts immediately, because the member's next regular turn may be far away.
     private void LookAgain(Probe probe, DoubtReason reason, Now now, Outbox outbox)
     {
         if (roster.Table.Find(probe.Target) is not { IsLive: true } target) return;
         if (!probe.IsSecond) outbox.Notify(new VoteWithheld(target.Id, target.Meta.Name, reason));
-        // One watch that is under way judges for both.
+        // If another check of the member is already running, its result decides.
         if (!_book.IsFull && _book.FindWatch(target.Id) is null) Watch(target, isSecond: true, now, outbox);
     }
 
@@ -227,7 +260,8 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
 
     private TimeSpan DirectTimeout(NodeId target, Now now) => roster.Health.Scale(roster.Timeouts.BaseOf(target)) + roster.Timeouts.PenaltyOf(target, now);
 
-    // Asking helpers costs little, so a measured timeout may be short; a suspicion disturbs everybody, so the whole takes no less than it ever did.
+    // Asking helpers is cheap, so the direct timeout may be as short as the measurements allow. A suspicion disturbs the whole cluster, so
+    // the indirect timeout is never below the default.
     private TimeSpan IndirectTimeout(NodeId target, Now now) => roster.Health.Scale(AtLeastDefault(target)) + roster.Timeouts.PenaltyOf(target, now);
 
     private TimeSpan RelayTimeout(NodeId target, Now now) => AtLeastDefault(target) + roster.Timeouts.PenaltyOf(target, now);
@@ -243,7 +277,8 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
 
     private void AskHelpers(Probe probe, Now now, Outbox outbox)
     {
-        // Departure from the paper: the direct ping is repeated, since in a cluster of two there is no helper to make up for one lost packet.
+        // Unlike in the paper, the direct ping is repeated, because a two-member cluster has no helper that could make up for one lost
+        // packet.
         _book.Repeat(probe, now);
         if (roster.Table.Find(probe.Target) is { } target)
         {
@@ -255,7 +290,7 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         SetTimer(MembershipTimer.ProbeIndirect, probe, now.After(IndirectTimeout(probe.Target, now)), outbox);
     }
 
-    // Once for each that recuses itself, and in all no more than twice as many as were to be asked.
+    // Each helper that recuses itself is replaced once, up to a total of twice the usual number of helpers.
     private void AskInstead(Probe probe, Outbox outbox)
     {
         if (probe.Asked.Count >= 2 * _helpers.Count) return;
@@ -268,12 +303,12 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
         packets.Send(roster.Table.Find(helper)!, SwimMessageKind.PingReq, probe.Seq, probe.Target, withOwn: true, tellIt: false, outbox);
     }
 
-    // Before anybody else hears of it: a refutation that comes first spares everybody the accusation.
+    // The suspect is told before any other member. If its refutation spreads first, the other members never see the suspicion.
     private void Tell(NodeId suspect, Now now, Outbox outbox)
     {
         if (_book.IsFull || !options.TellsSuspectFirst) return;
         var probe = Begin(new Probe(suspect, ProbePurpose.Tell, now.Ticks), roster.Table.Find(suspect), outbox);
-        // Poor health may put the next probe off until after the verdict, so a suspect that UDP does not reach is told over gRPC.
+        // Poor health may delay the next probe until the suspicion has expired, so a suspect that UDP doesn't reach is told over gRPC.
         if (!streams.WasReachedByUdp(suspect) && roster.Table.Find(suspect) is { } target) streams.Ping(probe.Seq, target, outbox);
         SetTimer(MembershipTimer.ProbeEnd, probe, now.After(2 * options.ProtocolPeriod), outbox);
     }

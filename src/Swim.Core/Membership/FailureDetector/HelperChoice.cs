@@ -3,18 +3,22 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Whom to ask to ping a member that did not answer (SWIM section 3.1). Members held Alive that speak with it only, those of other zones first: their way to
-/// the target has the least in common with the own one. More where packets get lost.
+/// Selects the helpers for an indirect probe: the members that are asked to ping an unresponsive target (SWIM section 3.1). A helper must
+/// be alive and share a protocol version with the target. Members in other zones are preferred, because their route to the target has the
+/// least in common with this node's route. More helpers are used while packet loss is high.
 /// </summary>
 internal sealed class HelperChoice(Roster roster, SwimOptions options, Prng prng, LossMeter loss)
 {
-    // Enough drawn at random that other zones are among them, few enough that a large cluster costs no more than a small one.
+    // The sample is large enough to include other zones, and small enough that a large cluster costs no more than a small one.
     private const int CandidatesEach = 4;
 
-    /// <summary>How many to ask at present.</summary>
+    /// <summary>The number of helpers to ask at the current packet loss.</summary>
     public int Count => options.IndirectProbes + (loss.PerMille > options.LossPerMilleHigh ? options.IndirectProbesMoreWhenLossy : 0);
 
-    /// <summary>Up to <paramref name="count"/> members to ask about <paramref name="target"/>, none of those <paramref name="asked"/> already.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="count"/> helpers for <paramref name="target"/>, excluding those that were already
+    /// <paramref name="asked"/>.
+    /// </summary>
     public List<NodeId> Draw(int count, NodeId target, IReadOnlyCollection<NodeId> asked)
     {
         if (count <= 0) return [];
@@ -22,7 +26,7 @@ internal sealed class HelperChoice(Roster roster, SwimOptions options, Prng prng
         var versions = roster.Table.Find(target)?.Meta.Versions ?? roster.Versions;
         candidates.RemoveAll(id => asked.Contains(id) || roster.Table.Find(id) is not { State: MemberState.Alive } helper || !helper.Meta.Versions.Meets(versions));
         prng.Shuffle(candidates);
-        // Sorts stably, so the order within the own zone and outside of it stays random.
+        // The sort is stable, so the order stays random both inside and outside the local zone.
         return [.. candidates.OrderBy(IsOfOwnZone).Take(count)];
     }
 

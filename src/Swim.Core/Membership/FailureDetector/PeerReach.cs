@@ -3,44 +3,50 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>By which way the answer to a probe came.</summary>
+/// <summary>Specifies the route by which a member answered a probe.</summary>
 public enum ReachWay : byte
 {
-    /// <summary>By UDP, from the member itself.</summary>
+    /// <summary>Directly, over UDP.</summary>
     Udp,
 
-    /// <summary>By UDP, through a helper.</summary>
+    /// <summary>Over UDP, through another member that probed on this node's behalf.</summary>
     Helper,
 
     /// <summary>Over gRPC.</summary>
     Stream,
 }
 
-/// <summary>How a member answered last.</summary>
-/// <param name="Id">The member.</param>
-/// <param name="Way">By which way.</param>
-/// <param name="Missed">How many answered probes in a row had no direct answer by UDP.</param>
-/// <param name="HeardTicks">Monotonic time of the answer.</param>
+/// <summary>Describes how a member last answered a probe. It helps to diagnose blocked UDP traffic.</summary>
+/// <param name="Id">The member's ID.</param>
+/// <param name="Way">The route of the last answer.</param>
+/// <param name="Missed">The number of consecutive answered probes that got no direct answer over UDP.</param>
+/// <param name="HeardTicks">The monotonic time of the last answer.</param>
 public sealed record PeerReach(NodeId Id, ReachWay Way, int Missed, long HeardTicks);
 
 /// <summary>
-/// Call ping at the gRPC address <paramref name="Address"/> and hand the answer to <see cref="MembershipCore.OnStreamPong"/>. Where the machine there says that
-/// nothing listens, call <see cref="MembershipCore.OnStreamRefused"/>. A call that fails otherwise needs no word, and one that takes longer than a protocol period
-/// may be given up: the probe has its own timer.
+/// Tells the host to ping the member at <paramref name="Address"/> over gRPC, and to pass the response to
+/// <see cref="MembershipCore.OnStreamPong"/>. If the connection is refused, the host must call
+/// <see cref="MembershipCore.OnStreamRefused"/>. Other failures needn't be reported, and a call that takes longer than a protocol period
+/// may be abandoned, because the probe has its own timer.
 /// </summary>
-/// <param name="Address">Host and gRPC port, as the member announced them.</param>
-/// <param name="Seq">The number of the ping.</param>
+/// <param name="Address">The host name and gRPC port that the member has announced.</param>
+/// <param name="Seq">The sequence number of the ping.</param>
 /// <param name="Body">The request.</param>
 public sealed record SendStreamPing(string Address, ulong Seq, ReadOnlyMemory<byte> Body) : Output;
 
-/// <summary>A ping over gRPC was answered: the direct one by UDP had not been. Not for people.</summary>
+/// <summary>
+/// Reports that a ping over gRPC was answered after the direct UDP ping wasn't. It is meant for metrics and not for the log.
+/// </summary>
 public sealed record StreamPingAnswered(NodeId Id) : Notice;
 
-/// <summary>A member answers, but not by UDP and directly, several times in a row: UDP is blocked between it and this node, perhaps in one direction only.</summary>
-/// <param name="Id">The member.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Way">How it answered last.</param>
+/// <summary>
+/// Reports that a member has answered several probes in a row, but never directly over UDP. UDP is then blocked between it and this node,
+/// possibly in only one direction.
+/// </summary>
+/// <param name="Id">The member's ID.</param>
+/// <param name="Name">The member's name.</param>
+/// <param name="Way">The route of the last answer.</param>
 public sealed record UdpBroken(NodeId Id, string Name, ReachWay Way) : Notice;
 
-/// <summary>A member of which <see cref="UdpBroken"/> was said answered by UDP.</summary>
+/// <summary>Reports that a member for which <see cref="UdpBroken"/> was reported has answered over UDP again.</summary>
 public sealed record UdpWorks(NodeId Id, string Name) : Notice;

@@ -3,11 +3,16 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// How long to await one peer. The base is mean + k standard deviations of its latest round trips (Chen, Toueg, Aguilera 2002 by the
-/// one-sided inequality of Chebyshev, which asks for no distribution), within bounds. The penalty is outside of the bounds: it doubles with every mistake
-/// about the peer and decays, but never below what its latest answer would have needed, plus one step for each mistake of this life of the peer. So whatever the unknown bound of its
-/// delays, mistakes about it end: the detector is eventually perfect (Chandra, Toueg 1996).
+/// Computes how long the failure detector waits for one peer's ack. The timeout is a base, which adapts to the peer's latency, plus a
+/// penalty, which grows with each false suspicion of the peer.
 /// </summary>
+/// <remarks>
+/// The base is the mean plus k standard deviations of the latest round trips, within bounds (Chen, Toueg, Aguilera 2002). It relies on the
+/// one-sided Chebyshev inequality, which holds for any distribution.
+/// <para>The penalty isn't subject to those bounds. It doubles with each false suspicion and then decays. But it never falls below the
+/// extra time that late acks have needed, plus one step for each false suspicion since the peer started. So false suspicions eventually
+/// stop for any bounded delay, which makes the detector eventually perfect (Chandra, Toueg 1996).</para>
+/// </remarks>
 internal sealed class PeerTimeout(SwimOptions options)
 {
     private const int SamplesMax = 32;
@@ -22,10 +27,10 @@ internal sealed class PeerTimeout(SwimOptions options)
     private long _doubledTicks;
     private long _lateTicks = long.MinValue;
 
-    /// <summary>Without penalty. The option's timeout until enough answers were measured.</summary>
+    /// <summary>The timeout without the penalty. It is <c>SwimOptions.ProbeTimeout</c> until enough acks have been measured.</summary>
     public TimeSpan Base { get; private set; } = options.ProbeTimeout;
 
-    /// <summary>What mistakes add.</summary>
+    /// <summary>Returns the time that false suspicions and late acks add to the timeout.</summary>
     public TimeSpan Penalty(Now now)
     {
         var floor = _latest + _mistakes * options.PenaltyStep;
@@ -34,9 +39,9 @@ internal sealed class PeerTimeout(SwimOptions options)
     }
 
     /// <summary>
-    /// An answer took this long. One that came too late is measured like any other, and raises the penalty for good towards what it would have
-    /// needed, at most to the double at once: a peer that was suspended for an hour must not be awaited for hours after. Nor may the many answers that
-    /// one suspension made late count as many: those to pings from before the latest late answer say nothing more.
+    /// Records a round trip. A late ack also raises the penalty permanently toward the extra time that it needed, but at most doubles it,
+    /// so that a peer that was suspended for an hour doesn't get a timeout of hours. One suspension makes many acks late, so late acks to
+    /// pings sent before the previous late ack are ignored.
     /// </summary>
     public void OnAnswer(TimeSpan took, Now now)
     {
@@ -52,7 +57,7 @@ internal sealed class PeerTimeout(SwimOptions options)
         Add(took.Ticks);
     }
 
-    /// <summary>The peer was wrongly suspected.</summary>
+    /// <summary>Records that the peer was suspected although it was up.</summary>
     public void OnMistake(Now now)
     {
         Raise(Doubled(Penalty(now)), now);
@@ -61,7 +66,8 @@ internal sealed class PeerTimeout(SwimOptions options)
 
     private TimeSpan Doubled(TimeSpan penalty) => penalty < options.PenaltyStep ? options.PenaltyStep : 2 * penalty;
 
-    // Doubling alone ends at a bound: twenty mistakes would add days, and a crash must be found. The steps go on without one.
+    // Doubling is capped, because twenty false suspicions would otherwise add days and a crash would go unnoticed. Only the linear steps
+    // grow without limit.
     private void Raise(TimeSpan penalty, Now now)
     {
         var raised = Least(penalty, options.PenaltyDoubledMax);

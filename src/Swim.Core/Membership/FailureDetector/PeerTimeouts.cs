@@ -3,32 +3,32 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// How long to await each peer, learnt from its answers and from the mistakes made about it. One entry for each peer that was heard of,
-/// so bounded by the table. Owned by one loop.
+/// Holds the adaptive <c>PeerTimeout</c> of each peer for the failure detector. It has one entry for each peer that has responded or was
+/// falsely suspected, so the member table bounds its size. It is used only by the membership loop.
 /// </summary>
 internal sealed class PeerTimeouts(SwimOptions options)
 {
     private readonly Dictionary<NodeId, PeerTimeout> _peers = [];
 
-    /// <summary>How long to await a direct answer of a peer, without its penalty and the own health.</summary>
+    /// <summary>Returns the timeout for a peer's direct ack, without its penalty and without the local health factor.</summary>
     public TimeSpan BaseOf(NodeId id) => _peers.TryGetValue(id, out var peer) ? peer.Base : options.ProbeTimeout;
 
-    /// <summary>What mistakes about the peer add to that, and to the shortest suspicion of it.</summary>
+    /// <summary>Returns the time that false suspicions add to the peer's timeouts, and to the minimum duration of its suspicions.</summary>
     public TimeSpan PenaltyOf(NodeId id, Now now) => _peers.TryGetValue(id, out var peer) ? peer.Penalty(now) : TimeSpan.Zero;
 
-    /// <summary>A peer answered a ping directly, in time or late.</summary>
+    /// <summary>Records a direct ack, whether timely or late.</summary>
     public void OnAnswer(NodeId id, TimeSpan took, Now now)
     {
         if (options.LearnsTimeouts) Entry(id).OnAnswer(took, now);
     }
 
-    /// <summary>A peer was suspected or held dead here and turned out to be there.</summary>
+    /// <summary>Records that a peer that this node considered suspect or dead was actually up.</summary>
     public void OnMistake(NodeId id, Now now)
     {
         if (options.LearnsTimeouts) Entry(id).OnMistake(now);
     }
 
-    /// <summary>A new life of the peer, or none: what was learnt of the old one no longer counts.</summary>
+    /// <summary>Discards what was learned about a peer that has restarted or left.</summary>
     public void Forget(NodeId id) => _peers.Remove(id);
 
     private PeerTimeout Entry(NodeId id)

@@ -3,12 +3,12 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The probes under way by the sequence numbers of their pings, and those that ended lately without that ping's answer: a late answer is
-/// measured, or it would never be learnt that a peer is slow. Both are bounded.
+/// Holds the failure detector's running probes, indexed by the sequence numbers of their pings. It also remembers the unanswered pings of
+/// recently finished probes, because measuring late acks is the only way to learn that a peer is slow. Both sets are bounded.
 /// </summary>
 internal sealed class ProbeBook(Prng prng)
 {
-    // Far above what one node's own probes and fair requests of others need; keeps a flood of requests from filling memory.
+    // This limit is far above what normal probes and requests need. It keeps a flood of requests from filling the memory.
     private const int ProbesMax = 4096;
     private const int EndedMax = 512;
 
@@ -16,19 +16,19 @@ internal sealed class ProbeBook(Prng prng)
     private readonly Dictionary<ulong, Probe> _ended = [];
     private readonly Queue<ulong> _endedOrder = [];
     private readonly Dictionary<NodeId, Probe> _watched = [];
-    // Not guessable without seeing a packet; grows by one.
+    // Sequence numbers start at a random value, so they can't be guessed without seeing a packet.
     private ulong _seq = prng.NextUInt64() >> 1;
 
-    /// <summary>True when no more probes may begin.</summary>
+    /// <summary>True if no further probe may start.</summary>
     public bool IsFull => _probes.Count >= ProbesMax;
 
-    /// <summary>The probe under way that a ping with this number belongs to; null when there is none.</summary>
+    /// <summary>Returns the running probe to which the ping with this sequence number belongs, or null.</summary>
     public Probe? Find(ulong seq) => _probes.GetValueOrDefault(seq);
 
-    /// <summary>The watch over a member that is under way, of two the earlier; null when there is none.</summary>
+    /// <summary>Returns the running check of a member, or null. If there are two, it returns the earlier one.</summary>
     public Probe? FindWatch(NodeId target) => _watched.GetValueOrDefault(target);
 
-    /// <summary>Begins a probe: its first ping gets a number.</summary>
+    /// <summary>Adds a probe, and assigns the sequence number of its first ping.</summary>
     public void Begin(Probe probe)
     {
         probe.Seq = ++_seq;
@@ -36,14 +36,19 @@ internal sealed class ProbeBook(Prng prng)
         if (probe.Purpose == ProbePurpose.Watch) _watched.TryAdd(probe.Target, probe);
     }
 
-    /// <summary>The ping is repeated, under a number of its own: an answer then tells which of the two it answers, and how long that took.</summary>
+    /// <summary>
+    /// Assigns a separate sequence number to the repeated ping, so that an ack shows which ping it answers and how long that took.
+    /// </summary>
     public void Repeat(Probe probe, Now now)
     {
         (probe.RepeatSeq, probe.RepeatedTicks) = (++_seq, now.Ticks);
         _probes.Add(probe.RepeatSeq, probe);
     }
 
-    /// <summary>Ends a probe. With <paramref name="awaitsLate"/>, answers to its pings are still measured, except to <paramref name="answered"/>.</summary>
+    /// <summary>
+    /// Removes a probe. If <paramref name="awaitsLate"/> is true, its pings other than <paramref name="answered"/> are remembered, so that
+    /// their acks can still be measured.
+    /// </summary>
     public void End(Probe probe, bool awaitsLate, ulong answered = 0)
     {
         foreach (var seq in new[] { probe.Seq, probe.RepeatSeq })
@@ -54,10 +59,10 @@ internal sealed class ProbeBook(Prng prng)
         if (FindWatch(probe.Target) == probe) _watched.Remove(probe.Target);
     }
 
-    /// <summary>True for a ping of a probe that ended lately without this one's answer.</summary>
+    /// <summary>Returns true for an unanswered ping of a recently finished probe.</summary>
     public bool IsEnded(ulong seq) => _ended.ContainsKey(seq);
 
-    /// <summary>Takes the probe that ended without an answer to this ping; null when none is remembered.</summary>
+    /// <summary>Removes and returns the finished probe to which this unanswered ping belongs, or null if it isn't remembered.</summary>
     public Probe? TakeEnded(ulong seq, NodeId target)
     {
         if (!_ended.TryGetValue(seq, out var probe) || probe.Target != target) return null;

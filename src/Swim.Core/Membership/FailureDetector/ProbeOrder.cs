@@ -3,15 +3,16 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Whom to probe next: round robin over a list in random order, shuffled anew after each pass; newcomers enter at a random place
-/// (SWIM section 4.3). So a failure is noticed by each member within twice as many periods as there are members.
+/// Decides which member the failure detector probes next. It goes round-robin through a list in random order, reshuffles the list after
+/// each pass, and inserts new members at a random position (SWIM section 4.3). So among n members, each node notices a failure within 2n
+/// periods.
 /// </summary>
 internal sealed class ProbeOrder(Prng prng)
 {
     private readonly List<NodeId> _order = [];
     private int _next;
 
-    /// <summary>Takes in a member that is to be probed and is not in the list.</summary>
+    /// <summary>Adds a member, which must not be in the list yet.</summary>
     public void Add(NodeId id)
     {
         var place = prng.Next(_order.Count + 1);
@@ -19,7 +20,7 @@ internal sealed class ProbeOrder(Prng prng)
         if (place < _next) _next++;
     }
 
-    /// <summary>Begins with all of these, in random order.</summary>
+    /// <summary>Fills the empty list with these members, in random order.</summary>
     public void Fill(PeerSet peers)
     {
         Invariant.Holds(_order.Count == 0, "only an empty order is filled");
@@ -27,7 +28,7 @@ internal sealed class ProbeOrder(Prng prng)
         prng.Shuffle(_order);
     }
 
-    /// <summary>Takes out a member.</summary>
+    /// <summary>Removes a member if it is in the list.</summary>
     public void Remove(NodeId id)
     {
         var place = _order.IndexOf(id);
@@ -36,7 +37,7 @@ internal sealed class ProbeOrder(Prng prng)
         if (place < _next) _next--;
     }
 
-    /// <summary>The next to be probed; none when the list is empty.</summary>
+    /// <summary>Returns the next member to probe, or <c>NodeId.None</c> if the list is empty.</summary>
     public NodeId Next()
     {
         if (_order.Count == 0) return NodeId.None;

@@ -4,20 +4,23 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Pings over gRPC beside the helpers' when a direct one was not answered, as memberlist's TCP fallback does: where UDP is blocked, or passes one way only, a
-/// member is not taken for dead for that. Keeps by which way each member answered last. One entry for each member of the table that answered.
+/// Pings a member over gRPC when a direct UDP ping has gone unanswered, like memberlist's TCP fallback. A member is then not declared dead
+/// merely because UDP is blocked in one or both directions. The class also records by which route each member last answered, and warns the
+/// operator about blocked UDP.
 /// </summary>
 internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
 {
-    /// <summary>So many probes in a row without a direct answer by UDP, though there was another, are no chance any more.</summary>
+    /// <summary>
+    /// After this many consecutive probes that were answered, but not directly over UDP, random packet loss is no longer a plausible cause.
+    /// </summary>
     public const int BrokenAfter = 3;
 
     private readonly SortedDictionary<NodeId, Peer> _peers = [];
 
-    /// <summary>How each member that has not left answered last, ascending by id.</summary>
+    /// <summary>The route by which each member that hasn't left last answered, ordered by ID.</summary>
     public IReadOnlyList<PeerReach> Reach => [.. _peers.Where(peer => peer.Value.HeardTicks is not null && roster.Table.Find(peer.Key) is { State: not MemberState.Left }).Select(static peer => peer.Value.At(peer.Key))];
 
-    /// <summary>True where the member's last answer came directly by UDP.</summary>
+    /// <summary>Returns true if the member's last ack came directly over UDP.</summary>
     public bool WasReachedByUdp(NodeId id) => _peers.GetValueOrDefault(id) is { HeardTicks: not null, Way: ReachWay.Udp };
 
     /// <summary>Pings the target of a probe over gRPC.</summary>
@@ -28,7 +31,7 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
         outbox.Add(new SendStreamPing(target.Meta.GrpcAddress, seq, packets.OfStream(target, SwimMessageKind.Ping, seq, target.Id, withOwn: true, tellIt: false)));
     }
 
-    /// <summary>Answers a ping that came over gRPC; see <see cref="Detector.OnPing"/>.</summary>
+    /// <summary>Responds to a ping that arrived over gRPC. For the parameters, see <see cref="Detector.OnPing"/>.</summary>
     public void OnPing(in SwimMessage message, bool senderIsBehind, bool selfIsBehind, long requestId, Outbox outbox)
     {
         if (roster.Table.Find(message.From) is { } sender)
@@ -41,7 +44,7 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
         outbox.Add(new RefusePushPull(requestId, RejectReason.UnknownSender));
     }
 
-    /// <summary>An answer over gRPC. False when it is to no ping of ours, and then nothing changes.</summary>
+    /// <summary>Records an ack that arrived over gRPC. Returns false, and changes nothing, if it matches no ping of this node.</summary>
     public bool OnAnswer(in SwimMessage message, Now now, Outbox outbox)
     {
         var isAnswer = message.Kind == SwimMessageKind.Ack && message.From == message.Target;
@@ -52,7 +55,7 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
         return true;
     }
 
-    /// <summary>An ack came by UDP, from the target itself or through a helper; late ones show that UDP works, too.</summary>
+    /// <summary>Records an ack that arrived over UDP, from the target or through a helper. A late ack also shows that UDP works.</summary>
     public void OnAck(in SwimMessage message, bool isAwaited, Now now, Outbox outbox)
     {
         if (roster.Table.Find(message.Target) is null) return;
@@ -63,7 +66,7 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
         else
         {
             if (peer.Missed >= BrokenAfter) outbox.Notify(new UdpWorks(message.Target, NameOf(message.Target)));
-            // What helpers say later of the same probe takes nothing back.
+            // Marking the probe as counted keeps a helper's later ack from undoing this.
             (peer.Way, peer.Missed, peer.HeardTicks, peer.CountedSeq) = (ReachWay.Udp, 0, now.Ticks, peer.AskedSeq);
         }
     }
@@ -71,7 +74,7 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
     private void Missed(in SwimMessage message, Peer peer, ReachWay way, Now now, Outbox outbox)
     {
         peer.HeardTicks = now.Ticks;
-        // Answered twice, by a helper and over gRPC: counted once, and the second way shown only if it is the node's own.
+        // A probe that is answered both through a helper and over gRPC counts once. The gRPC route is shown, because it is direct.
         if (peer.CountedSeq == message.Seq)
         {
             if (way == ReachWay.Stream && peer.Missed > 0) peer.Way = way;
@@ -104,12 +107,13 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
 
         public long? HeardTicks { get; set; }
 
-        /// <summary>Of the latest ping over gRPC; 0: none so far.</summary>
+        /// <summary>The sequence number of the latest ping over gRPC, or 0 if there was none.</summary>
         public ulong AskedSeq { get; set; }
 
-        /// <summary>Of the ping before that, whose answer may still be on its way.</summary>
+        /// <summary>The sequence number of the ping before that, whose ack may still be on its way.</summary>
         public ulong FormerSeq { get; set; }
 
+        /// <summary>The sequence number of the last probe that was counted, so that no probe counts twice.</summary>
         public ulong CountedSeq { get; set; }
 
         public PeerReach At(NodeId id) => new(id, Way, Missed, HeardTicks ?? 0);

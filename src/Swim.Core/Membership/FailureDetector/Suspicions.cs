@@ -4,15 +4,19 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The running suspicions (SWIM section 4.2), one per suspected member. Each ends in a verdict the sooner the more nodes found the member
-/// silent by themselves (Lifeguard section IV.B). One that the own loop slept through, or during which the member was heard of, goes on
-/// instead of running out; several at once that nobody confirms wait once more.
+/// Runs the timers that decide when a suspected member is declared dead (SWIM section 4.2), on behalf of <c>Roster</c>. A suspicion expires
+/// sooner the more nodes have independently found the member unresponsive (Lifeguard section IV.B).
 /// </summary>
+/// <remarks>
+/// A suspicion is extended instead of expiring if the local loop has stalled, if this node seems isolated, or if the member has sent a
+/// packet in the meantime. If several suspicions are unconfirmed at once, each is extended one more time.
+/// </remarks>
 internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpread spread)
 {
     private readonly Dictionary<NodeId, Running> _running = [];
 
-    // Who accuses is kept up to the number that still matters, in the order in which it was heard.
+    // Reporters are the nodes whose own probes have failed. They are kept in order of arrival, up to the number that still shortens the
+    // suspicion.
     private sealed class Running
     {
         public List<NodeId> Reporters { get; } = [];
@@ -31,8 +35,8 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
     }
 
     /// <summary>
-    /// Starts one, in place of what ran for the member, among <paramref name="members"/> live members. Mistakes made about it lengthen it by
-    /// <paramref name="penalty"/>.
+    /// Starts a suspicion, replacing any earlier suspicion of the member. <paramref name="members"/> is the number of live members, and
+    /// <paramref name="penalty"/> is the extra time that earlier false suspicions have earned the member.
     /// </summary>
     public void Start(NodeId id, ReadOnlySpan<NodeId> reporters, int members, TimeSpan penalty, Now now, Outbox outbox)
     {
@@ -43,7 +47,8 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
     }
 
     /// <summary>
-    /// More nodes found the member silent. True when some of them were not known yet and still count: then that is news to spread.
+    /// Adds nodes that have also found the member unresponsive. Returns true if any of them is new and still counts, in which case the
+    /// caller must gossip the update.
     /// </summary>
     public bool Confirm(NodeId id, ReadOnlySpan<NodeId> reporters, int members, Now now, Outbox outbox)
     {
@@ -54,30 +59,33 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
     }
 
     /// <summary>
-    /// The member's machine says that its process is gone. What is left to wait for is a word of somebody who knows better: one running suspicion gets short here, and
-    /// whoever ends it first tells the others.
+    /// Shortens a running suspicion, because the member's machine has refused a connection and so its process is probably gone. The
+    /// remaining time only allows for a refutation. The first node whose suspicion expires tells the others.
     /// </summary>
     public void OnRefused(NodeId id, int members, Now now, Outbox outbox)
     {
         if (!_running.TryGetValue(id, out var running) || running.IsRefused) return;
-        // A later confirmation counts from here, too, or it would end the time that is left.
+        // The start is reset too. Otherwise a later confirmation would count from the original start, and cut off the remaining time.
         (running.IsRefused, running.StartedTicks) = (true, now.Ticks);
         var due = now.Ticks + Lasts(running, members, now).Ticks;
         if (due < running.DueTicks) SetTimer(id, running, due, outbox);
     }
 
-    /// <summary>Who is known to have found the member silent; nobody while no suspicion runs.</summary>
+    /// <summary>
+    /// Returns the nodes that are known to have found the member unresponsive. The result is empty if the member isn't suspected.
+    /// </summary>
     public ReadOnlyMemory<NodeId> ReportersOf(NodeId id) => _running.TryGetValue(id, out var running) ? running.Reporters.ToArray() : default;
 
-    /// <summary>How many run.</summary>
+    /// <summary>The number of running suspicions.</summary>
     public int Count => _running.Count;
 
-    /// <summary>Ends one without a verdict.</summary>
+    /// <summary>Removes the member's suspicion, if there is one.</summary>
     public void End(NodeId id) => _running.Remove(id);
 
     /// <summary>
-    /// True when the suspicion that <paramref name="timer"/> belongs to ran out in full sight of a loop that was on time, and nothing else is to be said
-    /// for the member or against this node. Else it goes on, and <paramref name="doubt"/> says why unless it was the loop.
+    /// Returns true if the suspicion of <paramref name="timer"/> has expired, and nothing suggests that the member is up or that this node
+    /// is at fault. Otherwise the timer is stale or the suspicion is extended. <paramref name="doubt"/> gives the reason for an extension,
+    /// unless that is a stall of the local loop.
     /// </summary>
     public bool HasRunOut(NodeTimer timer, int members, long? lastHeard, bool isDeaf, Now now, Outbox outbox, out DoubtReason? doubt)
     {
@@ -92,7 +100,8 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
         return false;
     }
 
-    // A loop that stands still again and again must bury the dead, too: once it has seen a suspicion anew, it is enough that it has read what waited.
+    // A node that stalls repeatedly must still declare members dead. So after one restart of the suspicion, it is enough that the loop has
+    // run for one period, in which it has read the waiting packets.
     private bool IsSleptThrough(Running running, Now now) =>
         watch.WasInterruptedSince(running.WasSleptThrough ? now.Ticks - options.ProtocolPeriod.Ticks : running.StartedTicks);
 
@@ -103,14 +112,14 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
         running.WasSleptThrough = true;
     }
 
-    // For as long as it, or nobody at all, is heard of: the full time must pass without a word from it.
+    // The suspicion's full duration must pass without a packet from the member, and without this node being isolated.
     private DoubtReason GoOnSince(long ticks, NodeId id, Running running, int members, Now now, Outbox outbox, DoubtReason reason)
     {
         Begin(id, running, members, ticks, now, outbox);
         return reason;
     }
 
-    // Only once: it may all be true.
+    // This happens only once, because the members may really all have failed.
     private DoubtReason LookAgain(NodeId id, Running running, int members, Now now, Outbox outbox)
     {
         running.WasDoubted = true;
@@ -122,7 +131,7 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
     private bool IsOneOfSeveral(Running running, int members) =>
         !running.WasDoubted && !IsConfirmed(running, members) && _running.Values.Count(other => !IsConfirmed(other, members)) >= options.DoubtedFailures;
 
-    // By anybody, that is: one node alone that finds several silent may itself be what is wrong.
+    // One confirmation is enough here. A node that alone finds several members unresponsive may itself be the problem.
     private bool IsConfirmed(Running running, int members) => running.IsRefused || running.Reporters.Count - 1 >= Math.Min(1, options.ConfirmationsEnough(members));
 
     private void Begin(NodeId id, Running running, int members, long startTicks, Now now, Outbox outbox)
@@ -131,7 +140,7 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
         SetTimer(id, running, startTicks + Lasts(running, members, now).Ticks, outbox);
     }
 
-    // The first reporter is the suspicion; each further one confirms it.
+    // The first reporter raises the suspicion, and each further reporter is a confirmation.
     private TimeSpan Lasts(Running running, int members, Now now) => running.IsRefused
         ? options.RefusedSuspicion + running.Penalty
         : options.SuspicionTimeout(Least(running, members, now), members, Math.Max(0, running.Reporters.Count - 1));

@@ -3,18 +3,20 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The news to piggyback, one per subject: a newer record replaces an older one and starts anew. Least often sent first, among those
-/// the newest (SWIM section 4.1: "elements that have been gossiped fewer times"); dropped once sent often enough. Bounded by the table.
+/// Holds the membership updates that this node still has to gossip, and selects those that are piggybacked on each packet. There is at most
+/// one update for each member, and a newer record replaces the older one. The least often sent updates go first, and among those the newest
+/// (SWIM section 4.1: "elements that have been gossiped fewer times"). An update is dropped once it has been sent often enough.
 /// </summary>
 internal sealed class Dissemination
 {
     private const int Parts = 3;
     private const int ShareMin = 3;
-    // About what a packet holds: with more than that the news is late already.
+    // This is about as many updates as fit in a packet. With more than that, updates are already late.
     private const int Much = 30;
 
     private readonly Dictionary<NodeId, News> _bySubject = [];
-    // By how often it was sent; in each list the oldest first. Thousands of subjects are picked from and moved on with each packet.
+    // The updates are grouped by how often they were sent, oldest first in each list. That keeps selection cheap even with thousands of
+    // updates.
     private readonly List<List<News>> _bySent = [[]];
     private readonly List<News> _picked = [];
     private long _offered;
@@ -32,18 +34,19 @@ internal sealed class Dissemination
         public int Sent { get; set; }
     }
 
-    /// <summary>How many subjects there is news of.</summary>
+    /// <summary>The number of members for which an update is pending.</summary>
     public int Count => _bySubject.Count;
 
     /// <summary>
-    /// Of how many subjects one peer is told at once: of some a part, so that what happens at one moment does not go out at one moment, the newest first; of many all, as far
-    /// as there is room.
+    /// The number of updates to send to one peer at once. Normally it is a third of them, which spreads simultaneous updates over several
+    /// packets. With a backlog, it is all updates that fit.
     /// </summary>
     public int Share => Count > Much ? Count : Math.Min(Count, Math.Max(ShareMin, (Count + Parts - 1) / Parts));
 
     /// <summary>
-    /// Takes <paramref name="record"/> up, in place of what there was about the same member; of a suspect with those who accuse it. With
-    /// <paramref name="isShort"/> without what the member said of itself, where all know that already: not while older news of it is still to tell them.
+    /// Queues <paramref name="record"/>, replacing any pending update about the same member. For a suspect, the reporters are the nodes
+    /// that suspect it. <paramref name="isShort"/> leaves out the metadata because the peers already have it, unless the replaced update
+    /// still had to deliver it.
     /// </summary>
     public void Offer(MemberRecord record, ReadOnlySpan<NodeId> reporters = default, bool isShort = false)
     {
@@ -56,9 +59,9 @@ internal sealed class Dissemination
     }
 
     /// <summary>
-    /// Adds to <paramref name="rumours"/> up to <see cref="Share"/> that fit into <paramref name="bytesLeft"/> and counts them as sent; what was sent
-    /// <paramref name="budget"/> times is forgotten. News of the two members named is in the packet already: only counted.
-    /// Returns how many subjects were counted.
+    /// Adds up to <see cref="Share"/> updates that fit in <paramref name="bytesLeft"/> to <paramref name="rumours"/>, and counts them as
+    /// sent. An update is dropped after <paramref name="budget"/> sends. The records of the two specified members are already in the
+    /// packet, so their updates are only counted. Returns the number of updates that were counted.
     /// </summary>
     public int Take(List<byte[]> rumours, int bytesLeft, int budget, NodeId told, NodeId alsoTold)
     {
@@ -67,7 +70,7 @@ internal sealed class Dissemination
         return _picked.Count;
     }
 
-    // No record is shorter than its five fields without metadata.
+    // This is the size of a record's five fields without metadata.
     private const int SmallestRecord = 7;
 
     private void Pick(List<byte[]> rumours, int bytesLeft, NodeId told, NodeId alsoTold)
@@ -105,7 +108,7 @@ internal sealed class Dissemination
 
     private void TakeOut(News news) => _bySent[news.Sent].RemoveAt(PlaceOf(news));
 
-    // Where it is among those sent as often, or where it belongs. Mostly near the end: what is picked is the newest.
+    // Returns the update's index among the updates with the same send count, or the index at which to insert it.
     private int PlaceOf(News news)
     {
         var sentAlike = _bySent[news.Sent];

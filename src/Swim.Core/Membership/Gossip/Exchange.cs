@@ -4,36 +4,42 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Push-pull: two nodes compare fingerprints and, where they differ, exchange what the other lacks. It brings what rumours missed, and it
-/// is how a node joins. The caller's first message holds only its own record and the sums of its groups; the answer brings the records of those groups
-/// that differ; a second round brings back what the answerer lacked of them.
+/// Synchronizes the member tables of two nodes over gRPC (push-pull). It delivers the updates that gossip has missed, and it is how a node
+/// joins a cluster. This class implements both the caller and the responder.
 /// </summary>
+/// <remarks>
+/// The caller's first message has only its own record, its table's fingerprint and, for a large table, one checksum for each group of
+/// members (<c>TableGroups</c>). If the fingerprints differ, the response has the records of the groups that differ. A second round then
+/// sends the responder the records that it is missing.
+/// </remarks>
 internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions options, Prng prng)
 {
     private readonly PushPullCodec _codec = new(setup.ClusterId, options.MembersMax, setup.Meta.Versions);
     private readonly PullBook _pulls = new(options.PushPullTimeout);
     private readonly List<RecordView> _records = [];
+
+    // This random value distinguishes this process from another process with the same node ID.
     private readonly ulong _instance = prng.NextUInt64();
 
-    /// <summary>True once another member answered.</summary>
+    /// <summary>True once another member has responded.</summary>
     public bool HasJoined { get; private set; }
 
-    /// <summary>True once this node serves. Its answers say so.</summary>
+    /// <summary>True once this node serves requests. Its responses report that.</summary>
     public bool IsReady { get; set; }
 
-    /// <summary>True once a member has answered that serves, or is of a release that does not say.</summary>
+    /// <summary>True once a member has responded that is ready, or that runs a release that doesn't report readiness.</summary>
     public bool HasMetReadyMember { get; private set; }
 
     /// <summary>
-    /// Calls whoever is at an address, unless a call there is under way; in the own oldest version, which nodes that are not upgraded yet read. One that does
-    /// not says which it speaks.
+    /// Starts a push-pull with an address, unless one is already in progress. It uses this node's oldest protocol version, which nodes that
+    /// haven't been upgraded can read. A node that can't read it responds with its own versions.
     /// </summary>
     public void Begin(string address, Now now, Outbox outbox) => Begin(address, roster.Versions.Oldest, now, outbox);
 
-    /// <summary>Calls a member, unless a call to its address is under way.</summary>
+    /// <summary>Starts a push-pull with a member, unless one with its address is already in progress.</summary>
     public void Begin(MemberRecord member, Now now, Outbox outbox) => Begin(member.Meta.GrpcAddress, roster.Versions.For(member.Meta.Versions), now, outbox);
 
-    /// <summary>Takes in the caller's records and answers; a body that cannot be used is refused and changes nothing.</summary>
+    /// <summary>Merges the caller's records and responds. An invalid request is rejected and changes nothing.</summary>
     public void OnRequest(ReadOnlyMemory<byte> body, long requestId, Now now, Outbox outbox)
     {
         var unreadable = _codec.Decode(body, out var head, _records);
@@ -62,15 +68,18 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
         outbox.Add(new AnswerPushPull(requestId, answer));
     }
 
-    // The versions of a caller that could not read what is stored here, and that nobody has let in yet. Of one that joined beyond a split
-    // others tell: it keeps its place.
+    // Returns the caller's protocol versions if it isn't a member yet and its language level is too low to read the cluster's data. A node
+    // that has already joined on the other side of a partition is reported by other members, and stays a member.
     private PacketVersions? JoinsBelow(NodeId caller)
     {
         if (roster.Level == 0 || roster.Table.Find(caller) is { State: not MemberState.Left }) return null;
         return RecordCodec.TryDecodeMeta(_records[0].Meta, out var meta) && meta.Level < roster.Level ? meta.Versions : null;
     }
 
-    /// <summary>Takes in the answer of <paramref name="address"/>. Gives its fingerprint of the members when it came from another member.</summary>
+    /// <summary>
+    /// Handles a response from <paramref name="address"/>. Returns the fingerprint of the responder's table, or null unless it is a valid
+    /// response from another member.
+    /// </summary>
     public ulong? OnReply(ReadOnlyMemory<byte> body, string address, Now now, Outbox outbox)
     {
         if (!_pulls.TryEnd(address, now)) roster.Reject(RejectReason.Unmatched, outbox);
@@ -90,7 +99,7 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
         return null;
     }
 
-    /// <summary>The call to <paramref name="address"/> failed.</summary>
+    /// <summary>Records that the call to <paramref name="address"/> has failed.</summary>
     public void OnFailed(string address, Now now) => _pulls.TryEnd(address, now);
 
     private void Begin(string address, byte version, Now now, Outbox outbox)
@@ -98,7 +107,8 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
         if (_pulls.TryBegin(address, now, version)) Call(address, 1, version, [], TableGroups.SumsOf(roster.Table), outbox);
     }
 
-    // Only ever in a newer version than before: a name may stand for nodes that have none in common, and would be called for ever.
+    // A call is repeated only with a newer version. A name may resolve to nodes that have no version in common, which would otherwise be
+    // called forever.
     private void OnOtherVersions(string address, PacketVersions theirs, Now now, Outbox outbox)
     {
         var common = roster.Versions.For(theirs);
@@ -109,12 +119,13 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
     private void TakeAnswer(in PushPullHead head, Now now, Outbox outbox)
     {
         Learn(now, outbox);
-        // It held the same when it was asked. What has come here since reaches it by other ways: this one would send it everything.
+        // The response has no other records if the tables were equal at the time of the request. Later changes reach that peer by gossip,
+        // whereas a second round would send it every record.
         var heldTheSame = head.Groups.IsEmpty && _records.Count == 1;
         if (head.Round != 1 || heldTheSame || head.Fingerprint == roster.Table.Fingerprint) return;
         var (lacks, ownIsNews) = NewsToSender(head.Groups.Span);
         if (lacks.Count == 0 && !ownIsNews) return;
-        // To the one that answered: the name first called may stand for others too.
+        // The second round goes to the responder's own address, because the original name may resolve to other nodes too.
         if (roster.Table.Find(head.From) is not { } peer) return;
         var version = roster.Versions.For(peer.Meta.Versions);
         if (_pulls.TryBegin(peer.Meta.GrpcAddress, now, version)) Call(peer.Meta.GrpcAddress, 2, version, lacks, [], outbox);
@@ -122,11 +133,13 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
 
     private void Learn(Now now, Outbox outbox)
     {
+        // A node that receives over twice as many records as it knows is joining, so it doesn't gossip those members as updates.
         var source = _records.Count > 2 * roster.Table.Count ? RecordSource.PushPullOfJoiner : RecordSource.PushPull;
         for (var i = 0; i < _records.Count; i++) roster.Learn(_records[i], i == 0 ? RecordSource.Subject : source, now, outbox);
     }
 
-    // Those of our records in the groups it tells of that the sender of the records just taken in lacks, and whether it lacks the own one.
+    // Returns the local records in these groups that are newer than those just received, and whether the same is true of this node's own
+    // record.
     private (List<MemberRecord> Lacks, bool OwnIsNews) NewsToSender(ReadOnlySpan<byte> groups)
     {
         var told = new Dictionary<NodeId, Standing>(_records.Count);
@@ -148,7 +161,8 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
         return others;
     }
 
-    // A seed's name may well stand for this node too: nothing to complain of. Another process with this id is a mistake that somebody must hear of.
+    // It is normal for a seed's name to resolve to this node. But another process with the same ID is a mistake that the operator must be
+    // told about.
     private void OnOwnId(in PushPullHead head, Now now, Outbox outbox)
     {
         if (head.Instance != _instance && RecordCodec.TryDecodeMeta(_records[0].Meta, out var other))

@@ -3,8 +3,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Keeps new nodes that have met only each other from founding a cluster while the seeds list another instance, which may have the old one.
-/// The wait is bounded, since that instance may also be a new one that never starts.
+/// Keeps new nodes that have met only each other from founding a new cluster while the seeds list another instance, which may belong to the
+/// existing cluster. The wait is limited, because that instance may also be a new node that never starts.
 /// </summary>
 internal sealed class Founding(Roster roster, Exchange exchange, MembershipSetup setup)
 {
@@ -15,7 +15,9 @@ internal sealed class Founding(Roster roster, Exchange exchange, MembershipSetup
 
     public bool IsWaiting => _sinceTicks is not null;
 
-    /// <summary>Enough members are known. Returns true if the node may serve, and otherwise begins to wait.</summary>
+    /// <summary>
+    /// Returns true if the node may serve, and otherwise starts or continues the wait. It is called once enough members are known.
+    /// </summary>
     public bool MayServe(Now now)
     {
         if (setup.InitialMembers == 0 || setup.Seeds.Count == 0 || exchange.HasMetReadyMember) return true;
@@ -23,13 +25,16 @@ internal sealed class Founding(Roster roster, Exchange exchange, MembershipSetup
         return KnowsAllListed() || now.Since(_sinceTicks.Value) >= Patience;
     }
 
-    /// <summary>Names that have never resolved list nobody.</summary>
+    /// <summary>
+    /// Stores the seeds' current addresses. After a failed lookup the previous addresses still apply, and names that have never resolved
+    /// count as empty.
+    /// </summary>
     public void OnListed(SeedList? list)
     {
         if (IsWaiting) _listed = list?.Addresses ?? _listed ?? new HashSet<string>();
     }
 
-    // Members that advertise names instead of addresses can only be counted.
+    // Members that advertise names instead of addresses can't be matched with the list, so they are only counted.
     private bool KnowsAllListed()
     {
         if (_listed is null) return false;

@@ -4,30 +4,36 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Whom to contact besides the members in turn: the seeds, and until one answers also the members of an earlier life. Never given up:
-/// a node that is alone asks often, one in company now and then, which heals a split whose sides have forgotten each other.
+/// Joins the cluster by contacting the seeds and, until some node responds, the members saved before a restart. The contacts never stop. A
+/// node that is alone retries often, and a node with peers contacts a seed occasionally, which heals a partition whose sides no longer know
+/// each other.
 /// </summary>
 internal sealed class Joining(Roster roster, Exchange exchange, MembershipSetup setup, SwimOptions options, Prng prng)
 {
     private const int ContactsAtOnce = 3;
 
-    // Equal nodes start together, and a name lists each of them a little later: a long pause would hold up the whole start.
+    // The nodes of a new cluster start together, and DNS lists each of them a little later. A long retry delay would hold up the whole
+    // startup.
     private static readonly TimeSpan GatherRetryMax = TimeSpan.FromSeconds(2);
 
     private TimeSpan _retry = options.SeedRetryFirst;
 
-    /// <summary>True when there is nobody to wait for before serving.</summary>
+    /// <summary>True if the node needn't wait for any member before it serves.</summary>
     public bool IsReadyAtOnce { get; } = setup.Bootstrap || (!setup.HasLeft && (setup.WasMember || !setup.LooksForOthers));
 
-    /// <summary>True when another member has answered, and as many are known as the node waits for.</summary>
+    /// <summary>True if another member has responded, and the node knows at least <c>InitialMembers</c> members.</summary>
     public bool HasGathered => exchange.HasJoined && roster.Table.Count >= setup.InitialMembers;
 
-    /// <summary>True when it is enough that the seeds stand for nobody else. A node that another has called is not alone.</summary>
+    /// <summary>
+    /// True if the node may serve once the seeds resolve only to itself. A node that another node has called isn't alone.
+    /// </summary>
     public bool MayServeAlone => setup.InitialMembers == 1 && roster.Table.Count == 1;
 
     private bool IsGathering => setup.InitialMembers > 0 && !IsReadyAtOnce && !(exchange.IsReady && HasGathered);
 
-    /// <summary>Contacts some now. Returns how long to wait until the next time; null when there is nobody ever to contact.</summary>
+    /// <summary>
+    /// Starts push-pulls with some addresses. Returns the delay until the next attempt, or null if there is no address to contact.
+    /// </summary>
     public TimeSpan? Contact(Now now, Outbox outbox)
     {
         if (setup.Seeds.Count == 0 && setup.Known.Count == 0) return null;
@@ -43,7 +49,7 @@ internal sealed class Joining(Roster roster, Exchange exchange, MembershipSetup 
         if (!isSearching) return seeds[..Math.Min(1, seeds.Count)];
         var members = roster.Live.Draw(prng, ContactsAtOnce);
         members.AddRange(roster.Dead.Draw(prng, ContactsAtOnce - members.Count));
-        // What is known of those may be of long ago: they may have been upgraded since, or this node.
+        // Incompatible members are tried too, because they or this node may have been upgraded since their versions were recorded.
         members.AddRange(roster.Foreign.Draw(prng, ContactsAtOnce));
         return [.. seeds.Take(ContactsAtOnce), .. members.Select(id => roster.Table.Find(id)!.Meta.GrpcAddress)];
     }

@@ -3,8 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The push-pulls under way, one per address, a bounded number; one whose host never reports back is given up after the timeout.
-/// An address may be a name of many nodes, this one among them, so every answer within the timeout belongs to the call.
+/// Tracks the outgoing push-pull calls, so that there is at most one for each address and their total is bounded. A call whose result the
+/// host never reports expires after the timeout. An address may resolve to many nodes, including this one, so every response within the
+/// timeout is accepted.
 /// </summary>
 internal sealed class PullBook(TimeSpan timeout)
 {
@@ -14,10 +15,12 @@ internal sealed class PullBook(TimeSpan timeout)
 
     private readonly record struct Pull(long StartedTicks, bool HasEnded, byte Version);
 
-    /// <summary>In which version the latest call to <paramref name="address"/> was.</summary>
+    /// <summary>Returns the protocol version of the latest call to <paramref name="address"/>.</summary>
     public byte VersionOf(string address) => _pulls.TryGetValue(address, out var pull) ? pull.Version : default;
 
-    /// <summary>True when a call to <paramref name="address"/> may begin now.</summary>
+    /// <summary>
+    /// Registers a call to <paramref name="address"/>. Returns false if one is in progress, or if there are too many calls.
+    /// </summary>
     public bool TryBegin(string address, Now now, byte version = PacketVersions.First)
     {
         Forget(pull => now.Since(pull.StartedTicks) >= timeout);
@@ -28,7 +31,7 @@ internal sealed class PullBook(TimeSpan timeout)
         return true;
     }
 
-    /// <summary>An answer or failure came: the next call may begin. False when none was awaited.</summary>
+    /// <summary>Records a response or a failure, after which the next call may start. Returns false if no call was expected.</summary>
     public bool TryEnd(string address, Now now)
     {
         if (!_pulls.TryGetValue(address, out var pull) || now.Since(pull.StartedTicks) >= timeout) return false;

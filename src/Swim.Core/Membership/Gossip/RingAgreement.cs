@@ -3,18 +3,23 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Whether others make the same ring of the members as this node: each says in every packet which it makes. Rapid (2018, section 4.2) follows a change once
-/// enough observers report it; a view that only this node has is none. Owned by one loop.
+/// Determines whether other members compute the same hash ring as this node, from the ring hash in each of their packets. The ring is
+/// normally changed only after that agreement, so that no node moves data according to a view that it alone has. Waiting for several
+/// observers follows Rapid (Suresh et al. 2018, section 4.2). It is used only by the membership loop.
 /// </summary>
 internal sealed class RingAgreement(Roster roster)
 {
-    /// <summary>So many others make the same ring before it counts as agreed on: Rapid's high watermark. All that are alive where there are fewer.</summary>
+    /// <summary>
+    /// The number of other members that must agree, like Rapid's high watermark. If fewer are alive, all of them must agree.
+    /// </summary>
     public const int Enough = 3;
 
     private readonly List<NodeId> _agreeing = new(Enough);
     private uint _ring;
 
-    /// <summary>A member says which ring it makes, whatever it said before; to be called once its news was taken in.</summary>
+    /// <summary>
+    /// Records the ring that a packet's sender now computes. It must be called after the packet's records have been merged.
+    /// </summary>
     public void OnPacket(in SwimMessage message)
     {
         if (roster.Table.IsRingAgreed) return;
@@ -24,7 +29,10 @@ internal sealed class RingAgreement(Roster roster)
         if (message.Ring == _ring) _agreeing.Add(message.From);
     }
 
-    /// <summary>Notes in the table that enough others agree, where they do: after a packet, and after a change of who is there to agree.</summary>
+    /// <summary>
+    /// Marks the table's ring as agreed if enough members agree. It must be called after each packet, and after each change of the live
+    /// members.
+    /// </summary>
     public void Settle()
     {
         if (roster.Table.IsRingAgreed) return;
@@ -34,6 +42,6 @@ internal sealed class RingAgreement(Roster roster)
         roster.Table.AgreeOnRing();
     }
 
-    // Who is suspected may be silent for good: it is not waited for, and what it said does not stand for those that are.
+    // A suspect may never respond again. So it isn't waited for, and its earlier agreement doesn't count in place of an alive member's.
     private bool IsUp(NodeId other) => roster.Table.Find(other) is { State: MemberState.Alive };
 }

@@ -2,13 +2,19 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Membership;
 
-/// <summary>Resolve the seeds without calling them, and hand the result to <see cref="MembershipCore.OnSeedsListed"/>, once.</summary>
+/// <summary>
+/// Tells the host to resolve the seed names without contacting them, and to pass the result to <see cref="MembershipCore.OnSeedsListed"/>
+/// once.
+/// </summary>
 public sealed record ListSeeds : Output;
 
-/// <summary>What the seeds stand for at one moment. Where a platform keeps a name for all its instances, that is its list of them.</summary>
+/// <summary>
+/// The addresses to which the seeds resolve at one moment. On a platform that keeps one DNS name for all instances, this is the platform's
+/// list of instances.
+/// </summary>
 /// <param name="Addresses">
-/// The gRPC addresses that the names resolve to, in the form of <see cref="MemberMeta.GrpcAddress"/>. A seed that is an IP address adds
-/// none: no platform keeps it current.
+/// The resolved gRPC addresses, in the form of <see cref="MemberMeta.GrpcAddress"/>. A seed that is an IP address isn't included, because
+/// no platform keeps it current.
 /// </param>
-/// <param name="IsOnlySelf">True when every seed, of either kind, leads to this node and to no other.</param>
+/// <param name="IsOnlySelf">True if every seed, whether a name or an address, leads to this node and to no other.</param>
 public sealed record SeedList(IReadOnlySet<string> Addresses, bool IsOnlySelf);

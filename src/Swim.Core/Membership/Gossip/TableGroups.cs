@@ -5,27 +5,31 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The members in groups, each with the sum of its records' hashes: two large tables that differ in a few records find out which groups these are in, and
-/// exchange no others. The number of groups is a power of two; who is in which follows from the id alone.
+/// Divides a member table into groups, each with a checksum that is the sum of its records' hashes. During a push-pull, two large tables
+/// that differ in a few records compare these sums, and exchange only the groups that differ. The number of groups is a power of two, and a
+/// member's group depends only on its ID.
 /// </summary>
 internal static class TableGroups
 {
-    /// <summary>The most groups.</summary>
+    /// <summary>The maximum number of groups.</summary>
     public const int CountMax = 512;
 
-    /// <summary>The bytes of a group's sum.</summary>
+    /// <summary>The size of one group's sum, in bytes.</summary>
     public const int SumBytes = 8;
 
-    // Below it all records take little more than the sums.
+    // Below this size, all records take little more space than the sums would.
     private const int MembersMin = 64;
     private const int MembersEach = 8;
     private const int CountMin = 8;
 
-    /// <summary>The sums of a table's groups, little endian; nothing of a small table: then all records are exchanged.</summary>
+    /// <summary>
+    /// Returns the sums of a table's groups, little endian. The result is empty for a small table, which means that all records are
+    /// exchanged.
+    /// </summary>
     public static byte[] SumsOf(MemberTable table) =>
         table.Count < MembersMin ? [] : SumsOf(table, Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(table.Count / MembersEach)), CountMin, CountMax));
 
-    /// <summary>The groups of which <paramref name="theirs"/>, sums of another table, say something else than this table: one bit each.</summary>
+    /// <summary>Returns a bitmap of the groups whose sums in <paramref name="theirs"/> differ from those of this table.</summary>
     public static byte[] Differing(MemberTable table, ReadOnlySpan<byte> theirs)
     {
         var ours = SumsOf(table, theirs.Length / SumBytes);
@@ -39,7 +43,7 @@ internal static class TableGroups
         return differing;
     }
 
-    /// <summary>True when the group of <paramref name="id"/> is among these, or all are meant.</summary>
+    /// <summary>Returns true if the group of <paramref name="id"/> is set in the bitmap. An empty bitmap stands for all groups.</summary>
     public static bool Has(ReadOnlySpan<byte> groups, NodeId id)
     {
         if (groups.IsEmpty) return true;
@@ -47,10 +51,10 @@ internal static class TableGroups
         return (groups[group / 8] & (1 << (group % 8))) != 0;
     }
 
-    /// <summary>True for a length that sums of groups can have.</summary>
+    /// <summary>Returns true if a list of sums can have this length.</summary>
     public static bool AreSums(long bytes) => bytes == 0 || (bytes % SumBytes == 0 && bytes / SumBytes is >= CountMin and <= CountMax and var count && BitOperations.IsPow2(count));
 
-    /// <summary>True for a length that a choice of groups can have.</summary>
+    /// <summary>Returns true if a bitmap of groups can have this length.</summary>
     public static bool AreBits(long bytes) => AreSums(8 * bytes * SumBytes);
 
     private static byte[] SumsOf(MemberTable table, int count)

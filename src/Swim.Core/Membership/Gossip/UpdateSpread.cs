@@ -3,14 +3,19 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// How long news takes to be everywhere, as this node sees it, and so how long the shortest suspicion must last for a refutation to come round: the
-/// accusation goes to the suspect and the refutation comes back. Measured on the pings of others: each tells by its fingerprint whether its sender,
-/// whom chance chose, holds what this node holds, and it left before it could learn that from this node, which is not so of an ack. Who agrees so long after the
-/// latest change shows that this one and all before it have come to it; who does not may lack any of them. Owned by one loop.
+/// Estimates how long a membership update takes to reach every member, and derives the minimum duration of a suspicion from that. A
+/// suspicion must last long enough for the accusation to reach the suspect, and for the refutation to come back. It is used only by the
+/// membership loop.
 /// </summary>
+/// <remarks>
+/// The samples are the pings from other members. Each ping comes from a random member, and its fingerprint shows whether the sender has the
+/// same table as this node. Acks aren't used, because their sender has just received this node's updates. A matching ping shows that the
+/// latest change, and all earlier changes, reached its sender within the time since that change. The sender of a different fingerprint may
+/// be missing any of them.
+/// </remarks>
 internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
 {
-    // The longest of so many is the 99th percentile. Fewer that have it all after longer than that say too little.
+    // The longest of 100 samples is about the 99th percentile. At least `SamplesMin` later samples must match to confirm it.
     private const int SamplesMax = 100;
     private const int SamplesMin = 25;
     private const int LeastPeriods = 2;
@@ -19,12 +24,13 @@ internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
     private long? _changedTicks;
     private long _measuredTicks;
 
-    /// <summary>The table changed.</summary>
+    /// <summary>Records that the member table has changed.</summary>
     public void OnChange(Now now) => _changedTicks = now.Ticks;
 
     /// <summary>
-    /// A ping of a live member came and was read. <paramref name="agrees"/>: its sender held the same as this node does. One that does not lacks a change after as
-    /// long or longer, or is ahead of this node, which lengthens what is measured. Long after a change pings say nothing of how it spread.
+    /// Records a ping from a live member. <paramref name="agrees"/> is true if its sender had the same table as this node. A sender with a
+    /// different table may also be ahead of this node, which only lengthens the estimate. Pings long after a change are ignored, because
+    /// they say nothing about how it spread.
     /// </summary>
     public void OnPing(bool agrees, int members, Now now)
     {
@@ -36,8 +42,9 @@ internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
     }
 
     /// <summary>
-    /// The shortest suspicion among <paramref name="members"/> live members: the longest spread lately measured, twice, and a round trip with the suspect.
-    /// Never less than <see cref="Least"/>. What the options say where too little was measured lately, or packets get lost.
+    /// Returns the minimum duration of a suspicion among <paramref name="members"/> live members: twice the measured latency, plus one
+    /// probe timeout. It lies between <see cref="Least"/> and the configured duration. The configured duration applies if there are too few
+    /// recent samples, or if packet loss is high.
     /// </summary>
     public TimeSpan SuspicionMin(int members, Now now)
     {
@@ -48,9 +55,9 @@ internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
     }
 
     /// <summary>
-    /// What no measurement goes below: rounds of gossip in each of which the number of those that know doubles, as it does where half of all packets get
-    /// lost (with three peers a round it would come to four times as many), and one more round that did not take place. In
-    /// a cluster of a few a process that stands still for a moment must come through.
+    /// Returns the lower bound for the minimum duration of a suspicion. It assumes that each gossip round only doubles the number of
+    /// informed members, as it does if half of all packets are lost (without loss, the number quadruples), and it allows for one missed
+    /// round. In a small cluster, it also lets a process survive a brief pause.
     /// </summary>
     public TimeSpan Least(int members)
     {
@@ -60,7 +67,8 @@ internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
     }
 
     /// <summary>
-    /// True where nothing happens by which the spread could be measured, and suspicions last more than twice as long for that: then somebody must make news.
+    /// Returns true if no updates occur from which the latency could be measured, and suspicions are more than twice as long for that
+    /// reason. Some member must then create an update.
     /// </summary>
     public bool WantsNews(int members, Now now)
     {
@@ -70,7 +78,8 @@ internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
 
     private bool IsOld(Now now) => now.Since(_measuredTicks) > options.SpreadKept;
 
-    // While one change follows the other nobody is seen to have it all for as long as news takes: then it is not known.
+    // Returns the longest time after a change at which a ping still differed. It is null until enough later pings match, which may never
+    // happen while changes follow each other closely.
     private TimeSpan? Longest()
     {
         if (_samples.Count < SamplesMin) return null;
@@ -80,6 +89,6 @@ internal sealed class UpdateSpread(SwimOptions options, LossMeter loss)
 
     private TimeSpan RoundTrip(TimeSpan spread) => 2 * spread + options.ProbeTimeout;
 
-    // What takes longer than this makes no suspicion shorter.
+    // A latency longer than this wouldn't shorten any suspicion.
     private TimeSpan Horizon(int members) => (options.SuspicionTimeout(members) - options.ProbeTimeout) / 2;
 }

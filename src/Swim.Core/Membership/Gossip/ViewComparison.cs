@@ -4,31 +4,35 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// What the fingerprints of members that answer say of the own view. Rumours can miss a node; a fingerprint that stays different tells before the
-/// next regular push-pull does. Owned by one loop.
+/// Compares this node's member table with the fingerprints in the acks that it receives. Gossip can miss a node, and a fingerprint that
+/// stays different reveals that before the next periodic push-pull does. The class then starts a push-pull early. It is used only by the
+/// membership loop.
 /// </summary>
 internal sealed class ViewComparison(Roster roster, Exchange exchange, SwimOptions options)
 {
-    // A difference that outlasts the news by this many periods was not just news on its way.
+    // A difference that remains this many periods after the last change isn't just an update in transit.
     private const int QuietPeriods = 3;
     private const int RepairPeriods = 10;
 
     private long _repairAgainTicks;
     private MemberRecord? _heard;
 
-    /// <summary>How many answers came of members that held other records, news on its way included.</summary>
+    /// <summary>The number of acks whose sender had a different table, including differences from updates in transit.</summary>
     public long Mismatches { get; private set; }
 
-    /// <summary>True when another member was found to hold the same records, the own one as it is now among them.</summary>
+    /// <summary>True if another member was seen to have the same table, including this node's current record.</summary>
     public bool IsHeard => ReferenceEquals(_heard, roster.Own.Record);
 
-    /// <summary>Another member's view has this fingerprint.</summary>
+    /// <summary>Records the fingerprint of another member's table.</summary>
     public void NoteHeard(ulong fingerprint)
     {
         if (fingerprint == roster.Table.Fingerprint) _heard = roster.Own.Record;
     }
 
-    /// <summary>A probe was answered; <paramref name="dead"/> is the member where it was held dead, else null.</summary>
+    /// <summary>
+    /// Handles an ack. <paramref name="dead"/> is the member if it was considered dead, or else null. A dead member that responds always
+    /// gets a push-pull.
+    /// </summary>
     public void OnAnswer(in SwimMessage message, MemberRecord? dead, Now now, Outbox outbox)
     {
         if (message.Fingerprint != roster.Table.Fingerprint) Mismatches++;

@@ -3,14 +3,18 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Compares monotonic and wall time from input to input. Where one jumps against the other, as after a suspended machine whose monotonic clock stood
-/// still, time passed here that this node did not see.
+/// Detects jumps of the wall clock relative to the monotonic clock between two membership inputs. A jump means that time may have passed
+/// unnoticed, as when a machine was suspended while its monotonic clock stood still. Missing acks from that time must not count against
+/// peers.
 /// </summary>
 internal sealed class ClockComparison(TimeSpan tolerance)
 {
     private TimeSpan? _apart;
 
-    /// <summary>Call first at every input. Returns by how much wall time jumped ahead (or back: negative) of monotonic time, or zero.</summary>
+    /// <summary>
+    /// Returns how far the wall clock has jumped since the previous input, negative for a jump back, or zero if that is within the
+    /// tolerance. Call it at the start of every input.
+    /// </summary>
     public TimeSpan Observe(Now now)
     {
         var apart = new TimeSpan(now.WallMs * Now.TicksPerMs - now.Ticks);

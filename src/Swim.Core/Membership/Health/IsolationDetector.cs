@@ -4,26 +4,32 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// A node that hears nobody at all, though several others were there: more likely it is deaf than that all of them failed at once. For a while it accuses and
-/// buries nobody and says that it is there itself, since it does not hear that it is suspected.
-/// Only for a while: a node that is really alone must come to say so.
+/// Detects that this node is probably isolated from the network. If it receives nothing from several live members, that is more likely a
+/// local fault than all of them failing at once. While it is isolated, the node suspects no member and declares none dead. It also keeps
+/// raising its incarnation, because it can't hear whether it is suspected. This lasts a limited time, so that a node that really is alone
+/// eventually reports the failures.
 /// </summary>
 internal sealed class IsolationDetector(Roster roster, SwimOptions options, LoopWatch watch)
 {
     private const int SilentPeriods = 2;
 
+    // This is the time of the last packet before the isolation began. Any newer packet makes it differ from the latest time, which ends the
+    // isolation.
     private long? _deafSinceTicks;
     private long _streamTicks;
     private long _saidTicks;
 
-    /// <summary>True while the silence of others is held against this node.</summary>
+    /// <summary>Returns true while the silence of other members is attributed to this node.</summary>
     public bool IsDeaf(Now now) =>
         _deafSinceTicks == roster.Traffic.LatestTicks && now.Since(roster.Traffic.LatestTicks) <= options.DeafnessMax;
 
-    /// <summary>A member answered over gRPC: where UDP is blocked, silent helpers prove nothing.</summary>
+    /// <summary>Records an ack over gRPC. If only UDP is blocked, silent helpers don't show that this node is isolated.</summary>
     public void OnStreamAnswer(Now now) => _streamTicks = now.Ticks;
 
-    /// <summary>A probe ended in silence. When its helpers were all silent too, and everybody else all the while and some periods before, this node is deaf.</summary>
+    /// <summary>
+    /// Handles a failed probe. This node is isolated if none of the probe's helpers responded either, and no member has been heard from
+    /// during the probe or the last two periods.
+    /// </summary>
     public void OnSilence(Probe probe, Now now, Outbox outbox)
     {
         var latest = roster.Traffic.LatestTicks;
@@ -34,7 +40,9 @@ internal sealed class IsolationDetector(Roster roster, SwimOptions options, Loop
         _deafSinceTicks = latest;
     }
 
-    /// <summary>A period is over. True when the node hears again after so long that it has missed what was said meanwhile.</summary>
+    /// <summary>
+    /// Runs at the end of each period. Returns true if an isolation has ended that was long enough for this node to have missed updates.
+    /// </summary>
     public bool OnPeriod(Now now)
     {
         if (_deafSinceTicks is not { } since) return false;

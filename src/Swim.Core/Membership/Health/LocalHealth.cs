@@ -1,23 +1,21 @@
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// How far this node doubts itself: the local health multiplier of Lifeguard (Dadgar, Phillips, Currey 2018) section IV.A. A score from 0
-/// (well) to <paramref name="scoreMax"/>; what it awaits of others, and the time between its probes, is stretched by one more than the
-/// score. Owned by one loop.
+/// The local health multiplier of Lifeguard (Dadgar, Phillips, Currey 2018, section IV.A), which keeps a slow node from suspecting healthy
+/// peers. The score ranges from 0, for a healthy node, to <paramref name="scoreMax"/>. Probe timeouts and the probe interval are multiplied
+/// by the score plus 1. It is used only by the membership loop.
 /// </summary>
 internal sealed class LocalHealth(int scoreMax)
 {
-    /// <summary>0 for a node that hears of nothing amiss.</summary>
+    /// <summary>The current score, which is 0 if there is no sign of a local problem.</summary>
     public int Score { get; private set; }
 
-    /// <summary>A probe was answered, directly or through a helper: one better.</summary>
+    /// <summary>Lowers the score, because a probe was answered directly or through a helper.</summary>
     public void OnAnswer() => Score = Math.Max(0, Score - 1);
 
-    /// <summary>
-    /// One worse: a probe failed, its helpers were silent too, or others found this node silent and had to be told otherwise.
-    /// </summary>
+    /// <summary>Raises the score, because a probe failed, a helper didn't respond, or this node had to refute a suspicion.</summary>
     public void OnTrouble() => Score = Math.Min(scoreMax, Score + 1);
 
-    /// <summary>What <paramref name="time"/> becomes by the present score. The paper scales both timeout and period.</summary>
+    /// <summary>Returns <paramref name="time"/> scaled by the current score.</summary>
     public TimeSpan Scale(TimeSpan time) => time * (1 + Score);
 }

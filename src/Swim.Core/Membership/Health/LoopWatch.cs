@@ -3,18 +3,21 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Notices that the own loop stood still, as after a suspended process or a long collection: then answers may lie unread, and no
-/// silence may be held against others. The protocol period's timer is always pending, so being past its due time says so at any input.
+/// Detects that the membership loop has stalled, as in a suspended process or a long garbage collection. Acks may then be waiting unread,
+/// so their absence must not count against peers. The protocol period's timer is always pending, so any input that arrives well after its
+/// due time reveals a stall.
 /// </summary>
 internal sealed class LoopWatch(TimeSpan tolerance)
 {
     private long? _expected;
     private long? _lateAt;
 
-    /// <summary>The next period timer is due at <paramref name="dueTicks"/>.</summary>
+    /// <summary>Records that the next period timer is due at <paramref name="dueTicks"/>.</summary>
     public void Expect(long dueTicks) => _expected = dueTicks;
 
-    /// <summary>Call first at every input. Returns by how much the loop is late when this input is the first to show it, else zero.</summary>
+    /// <summary>
+    /// Returns how late the loop is if this is the first input to show a stall, or else zero. Call it at the start of every input.
+    /// </summary>
     public TimeSpan Observe(Now now)
     {
         if (_expected is not { } expected || now.Since(expected) <= tolerance) return TimeSpan.Zero;
@@ -23,9 +26,11 @@ internal sealed class LoopWatch(TimeSpan tolerance)
         return isNew ? now.Since(expected) : TimeSpan.Zero;
     }
 
-    /// <summary>Something else shows that time passed unseen until now.</summary>
+    /// <summary>Records a stall that was detected in another way, such as by a clock jump.</summary>
     public void Interrupt(Now now) => _lateAt = now.Ticks;
 
-    /// <summary>True when the loop stood still at some time since <paramref name="ticks"/>: what was seen since then proves nothing.</summary>
+    /// <summary>
+    /// Returns true if the loop has stalled after <paramref name="ticks"/>, so that timeouts that started then prove nothing.
+    /// </summary>
     public bool WasInterruptedSince(long ticks) => _lateAt > ticks;
 }

@@ -1,8 +1,9 @@
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// How many packets get lost on the way, learnt from the own probes: of each, whether the direct ping stayed unanswered though its target
-/// turned out to be there. An average in which the latest thirty or so count most. Owned by one loop.
+/// Estimates packet loss from this node's probes. A probe counts as a loss if its first ping went unanswered although the target was up.
+/// The estimate is a moving average over about 32 probes. While it is high, the failure detector uses more helpers and longer suspicions.
+/// It is used only by the membership loop.
 /// </summary>
 internal sealed class LossMeter
 {
@@ -11,12 +12,14 @@ internal sealed class LossMeter
 
     private int _unansweredPerMillion;
 
-    /// <summary>Of 1,000 packets, how many are lost. A ping needs two to arrive, so about half as many as of pings that stay unanswered.</summary>
+    /// <summary>
+    /// The number of lost packets per 1,000. A ping and its ack are two packets, so this is about half the rate of unanswered pings.
+    /// </summary>
     public int PerMille => _unansweredPerMillion / 2000;
 
-    /// <summary>A member that is there answered a probe; <paramref name="isLost"/>: not the direct ping.</summary>
+    /// <summary>Records a probe that was answered. <paramref name="isLost"/> is true if its first ping wasn't.</summary>
     public void OnProbe(bool isLost) => _unansweredPerMillion += ((isLost ? Million : 0) - _unansweredPerMillion) / Weight;
 
-    /// <summary>The answer to a ping that was counted as lost came after all: it was slow.</summary>
+    /// <summary>Corrects the estimate when the ack to a ping that was counted as lost arrives after all.</summary>
     public void OnLate() => _unansweredPerMillion = Math.Max(0, _unansweredPerMillion - Million / Weight);
 }

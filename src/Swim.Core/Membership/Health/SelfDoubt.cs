@@ -1,35 +1,36 @@
 namespace Swim.Core.Membership;
 
-/// <summary>Why a node does not trust what it sees of a member.</summary>
+/// <summary>Specifies why a node doesn't trust its own evidence that a member has failed.</summary>
 public enum DoubtReason : byte
 {
-    /// <summary>The member itself was heard of meanwhile: it is there, even if it does not answer.</summary>
+    /// <summary>The member has sent a packet in the meantime, so it is up even though it doesn't answer.</summary>
     RecentTraffic,
 
-    /// <summary>No helper said anything either: what is deaf may be this node.</summary>
+    /// <summary>No helper responded either, so this node may not be receiving.</summary>
     NacksMissing,
 
-    /// <summary>One member after the other seems to fail: they may all be well and this node be cut off.</summary>
+    /// <summary>Several members seem to have failed at once, so this node may be cut off instead.</summary>
     SeveralAtOnce,
 
-    /// <summary>Nobody at all was heard of lately: what is deaf is this node.</summary>
+    /// <summary>This node hasn't heard from any member recently, so it is probably isolated.</summary>
     HearsNobody,
 }
 
 /// <summary>
-/// Doubts about the own sight before a member is accused. Each but recent traffic delays the accusation by one more probe and no longer: a node that is
-/// really alone must come to say so.
+/// Decides whether a failed probe may be this node's own fault, in which case the failure detector probes again before it suspects the
+/// member. Every reason except recent traffic delays the suspicion by only one probe, so that a node that really is alone eventually
+/// reports the failures.
 /// </summary>
 internal sealed class SelfDoubt(SwimOptions options)
 {
     private int _failedInRow;
 
-    /// <summary>A probe was answered.</summary>
     public void OnAnswer() => _failedInRow = 0;
 
     /// <summary>
-    /// A probe was not answered, and its target <paramref name="wasHeard"/> meanwhile or not. Null when that may be held against it: where the
-    /// silence <paramref name="isShared"/>, found by others too, there is no reason to doubt the own sight.
+    /// Returns the reason to probe again, or null if the target may be suspected. <paramref name="wasHeard"/> is true if the target has
+    /// sent a packet during the probe. If <paramref name="isShared"/> is true, other nodes have seen the same failure, so it isn't a local
+    /// fault.
     /// </summary>
     public DoubtReason? OnSilence(Probe probe, bool isShared, bool wasHeard)
     {

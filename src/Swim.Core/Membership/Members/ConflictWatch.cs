@@ -4,8 +4,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Two processes that use one id outbid each other for ever. This says so to the operator, and slows the own part of the contest
-/// down so that it does not flood the cluster.
+/// Handles two processes that use the same node ID. Each would keep raising its incarnation to override the other's record. This class
+/// warns the operator, and slows down this node's side of that contest, so that it doesn't flood the cluster.
 /// </summary>
 internal sealed class ConflictWatch(SwimOptions options)
 {
@@ -16,7 +16,9 @@ internal sealed class ConflictWatch(SwimOptions options)
     private long _contestAgain = long.MinValue;
     private int _waitPeriods = FirstWaitPeriods;
 
-    /// <summary>Says that <paramref name="id"/> is used at two addresses; once per five minutes and member by default.</summary>
+    /// <summary>
+    /// Warns that <paramref name="id"/> is used at two addresses. By default, the warning is issued once in five minutes for each member.
+    /// </summary>
     public void Note(NodeId id, MemberMeta one, MemberMeta other, Now now, Outbox outbox)
     {
         if (_sayAgain.TryGetValue(id, out var again) && now.Ticks < again) return;
@@ -24,7 +26,9 @@ internal sealed class ConflictWatch(SwimOptions options)
         outbox.Notify(new IdentityConflict(id, one.GrpcAddress, other.GrpcAddress));
     }
 
-    /// <summary>True when this node may outbid the other process now; each time it must wait twice as long, up to five minutes by default.</summary>
+    /// <summary>
+    /// Returns true if this node may override the other process's record now. The wait doubles each time, by default up to five minutes.
+    /// </summary>
     public bool MayContest(Now now)
     {
         if (now.Ticks < _contestAgain) return false;

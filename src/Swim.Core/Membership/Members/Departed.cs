@@ -3,19 +3,23 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The members that left for good, in the order in which this node heard of it; those first that it never knew otherwise. The table remembers them, so that old news does not
-/// bring them back, until a newcomer needs the place: then the first is forgotten. Owned by one loop.
+/// Orders the members that have left permanently, to decide whose record is deleted when the member table is full. Their records are kept
+/// so that old gossip can't bring them back. Members are listed in the order in which this node learned that they had left, after those
+/// that it never knew as members. It is used only by the membership loop.
 /// </summary>
 internal sealed class Departed
 {
-    /// <summary>So long a member that this node saw leave is remembered in any case: far longer than a rumour or a call is under way.</summary>
+    /// <summary>
+    /// The minimum time for which a member that this node saw leave is remembered. It is far longer than any gossip or call stays in
+    /// transit.
+    /// </summary>
     public static readonly TimeSpan Kept = TimeSpan.FromHours(1);
 
     private readonly List<(NodeId Id, long Ticks)> _members = [];
 
     /// <summary>
-    /// A member has left that was not among them. One that was not known, or was removed, which is remembered elsewhere, is not remembered any longer than there is room: or a node that joins a full cluster, and a full one that
-    /// starts as a whole, would take in nobody.
+    /// Adds a member that has left and isn't in the list. A member that was unknown, or whose removal is recorded elsewhere, can be evicted
+    /// immediately. Otherwise a node that joins a full cluster, or a full cluster that restarts as a whole, couldn't accept any new member.
     /// </summary>
     public void Add(NodeId id, bool wasKnown, Now now)
     {
@@ -23,9 +27,9 @@ internal sealed class Departed
         else _members.Insert(0, (id, long.MinValue));
     }
 
-    /// <summary>One of them is back, or forgotten.</summary>
+    /// <summary>Removes a member that has returned or was deleted from the table.</summary>
     public void Remove(NodeId id) => _members.RemoveAt(_members.FindIndex(member => member.Id == id));
 
-    /// <summary>Who may be forgotten now; none when nobody left long enough ago.</summary>
+    /// <summary>Returns a member whose record may be deleted now, or <c>NodeId.None</c> if no member left long enough ago.</summary>
     public NodeId Oldest(Now now) => _members is [var first, ..] && first.Ticks <= now.Ticks - Kept.Ticks ? first.Id : NodeId.None;
 }

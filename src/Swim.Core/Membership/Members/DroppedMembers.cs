@@ -3,19 +3,21 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>Remove this dead member, as <c>swim remove --force</c> does. Given again until that is so.</summary>
+/// <summary>
+/// Tells the host to remove this dead member, as <c>swim remove --force</c> does. The output is repeated until the member is removed.
+/// </summary>
 public sealed record RemoveDropped(NodeId Id, string Name) : Output;
 
 /// <summary>
-/// Finds the dead ephemeral members that their platform has dropped too: the seeds' names have not listed them for a while. Death alone
-/// proves nothing, since each side of a partition may grow into a majority. Only an ephemeral node judges; the seeds of any other may
-/// never have listed those members.
+/// Finds dead ephemeral members that can be removed automatically, because the hosting platform has dropped them too: the seed names
+/// haven't resolved to them for a while. Being dead isn't enough, because each side of a partition may grow into a majority. Only an
+/// ephemeral node makes this decision, because another node's seeds may never have listed those members.
 /// </summary>
 internal sealed class DroppedMembers(Roster roster, MembershipSetup setup)
 {
     private static readonly TimeSpan ListPeriodMax = TimeSpan.FromSeconds(5);
 
-    // After a longer time without a list, nobody knows what the platform said meanwhile.
+    // After a longer gap between two lookups, the platform may have listed a member in between, so the waits start over.
     private static readonly TimeSpan GapMax = TimeSpan.FromSeconds(30);
 
     private SortedDictionary<(NodeId Id, ulong Epoch, ulong Incarnation), long> _missingSince = [];
@@ -25,7 +27,7 @@ internal sealed class DroppedMembers(Roster roster, MembershipSetup setup)
     private IEnumerable<MemberRecord> Candidates =>
         roster.Dead.Ids.Select(id => roster.Table.Find(id)!).Where(static member => member.Meta.IsEphemeral);
 
-    /// <summary>True when it is time for another list.</summary>
+    /// <summary>Returns true if it is time to resolve the seeds again, and schedules the next lookup.</summary>
     public bool TakeTurn(Now now)
     {
         if (!setup.Meta.IsEphemeral || !setup.LooksForOthers || now.Ticks < _listAt || !Candidates.Any()) return false;
@@ -33,7 +35,10 @@ internal sealed class DroppedMembers(Roster roster, MembershipSetup setup)
         return true;
     }
 
-    /// <summary>A list came; null where a name could not be resolved.</summary>
+    /// <summary>
+    /// Handles the result of a lookup, which is null if a name couldn't be resolved. A member is removed only by a node that is listed
+    /// itself and reaches most listed addresses.
+    /// </summary>
     public void OnListed(SeedList? list, Now now, Outbox outbox)
     {
         var before = now.Since(_listedAt) > GapMax ? [] : _missingSince;
@@ -44,6 +49,7 @@ internal sealed class DroppedMembers(Roster roster, MembershipSetup setup)
         var reachesMost = 2 * list.Addresses.Count(reached.Contains) > list.Addresses.Count;
         foreach (var member in Candidates)
         {
+            // A dead member counts as dropped if its address isn't listed, or if a live member now has that address.
             if (list.Addresses.Contains(member.Meta.GrpcAddress) && !reached.Contains(member.Meta.GrpcAddress)) continue;
             var death = (member.Id, member.Epoch, member.Incarnation);
             var since = _missingSince[death] = before.GetValueOrDefault(death, now.Ticks);

@@ -3,19 +3,19 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Which members die and come back again and again, as this node saw it: they stay members and owners and get no new work while others can do it. A member that was
-/// stopped in order said so and did not fall. Holds a few numbers for each member that ever fell. Owned by one loop.
+/// Detects flapping members, which this node has seen die and return repeatedly. They remain members and owners, but get no new tasks while
+/// other members can run them. A graceful shutdown doesn't count as a death. An instance must be used by one thread only.
 /// </summary>
-/// <param name="falls">So many falls make one that flaps.</param>
-/// <param name="within">All of them within this time.</param>
-/// <param name="quiet">So long after its last fall it flaps no more.</param>
+/// <param name="falls">The number of deaths that make a member flapping.</param>
+/// <param name="within">The time window in which those deaths must occur.</param>
+/// <param name="quiet">The time after its last death at which a member is no longer flapping.</param>
 public sealed class FlapWatch(int falls, TimeSpan within, TimeSpan quiet)
 {
     private static readonly SortedSet<NodeId> Nobody = [];
     private readonly SortedDictionary<NodeId, Queue<long>> _falls = [];
     private MembersSnapshot _seen = MembersSnapshot.Empty;
 
-    /// <summary>Takes note of who fell since the last view.</summary>
+    /// <summary>Records the members that have died since the previous snapshot.</summary>
     public void OnMembers(Now now, MembersSnapshot members)
     {
         foreach (var (id, before) in _seen.Members)
@@ -28,7 +28,7 @@ public sealed class FlapWatch(int falls, TimeSpan within, TimeSpan quiet)
         _seen = members;
     }
 
-    /// <summary>Who flaps now.</summary>
+    /// <summary>Returns the members that are flapping now.</summary>
     public SortedSet<NodeId> Flapping(Now now)
     {
         if (_falls.Count == 0) return Nobody;

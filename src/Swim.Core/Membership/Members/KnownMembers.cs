@@ -4,15 +4,18 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>The bytes of the saved list of members. The host keeps them in the data directory and gives the list back at the next start.</summary>
+/// <summary>
+/// Encodes and decodes the saved member list. The host keeps it in the data directory, so that a restarted node can find its peers.
+/// </summary>
 public static class KnownMembers
 {
-    // Older releases read no further field. So the epochs take the place of a record's reporters, which they ignore in this file.
+    // Older releases can't read an additional field. So the epochs of graceful shutdowns are stored in a record's list of reporters, which
+    // those releases ignore in this file.
     internal const int StoppedEpochsMax = RecordCodec.ReportersMax;
 
     private const int FormatVersion = 1;
 
-    /// <summary>Bytes of all members, ascending by id: [1, [record…]].</summary>
+    /// <summary>Encodes all members, ordered by ID, as <c>[1, [record, …]]</c>.</summary>
     public static byte[] Encode(MembersSnapshot snapshot)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
@@ -30,7 +33,7 @@ public static class KnownMembers
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads what <see cref="Encode"/> wrote; false, with an empty list, when the bytes are anything else.</summary>
+    /// <summary>Decodes the output of <see cref="Encode"/>. Returns false, with an empty list, if the bytes are invalid.</summary>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members) => TryDecode(bytes, out members, out _);
 
     internal static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members, out StoppedEpochs stopped)

@@ -4,66 +4,89 @@ using Swim.Core.Ring;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// What a member says of itself besides being there. It belongs to one (epoch, incarnation): a change raises the incarnation.
+/// The metadata that a member announces about itself, such as its addresses and capacity. It belongs to one epoch and incarnation, so the
+/// member raises its incarnation to change it.
 /// </summary>
-/// <param name="Name">For people; need not be unique. Not empty.</param>
-/// <param name="Host">Name or address under which the others reach it. Not empty.</param>
-/// <param name="GrpcPort">TCP port of the peers' and clients' gRPC.</param>
-/// <param name="HttpPort">TCP port of HTTP; 0 means none.</param>
-/// <param name="UdpPort">UDP port of the membership protocol.</param>
-/// <param name="Zone">Where it stands; replicas are spread over zones. May be empty.</param>
-/// <param name="Slots">How many tasks it runs at once; 0 means none.</param>
+/// <param name="Name">The display name. It must not be empty, and needn't be unique.</param>
+/// <param name="Host">The host name or address at which other members reach it. It must not be empty.</param>
+/// <param name="GrpcPort">The TCP port for gRPC calls from peers and clients.</param>
+/// <param name="HttpPort">The TCP port for HTTP, or 0 for none.</param>
+/// <param name="UdpPort">The UDP port of the membership protocol.</param>
+/// <param name="Zone">The failure domain. Replicas are spread over zones. It may be empty.</param>
+/// <param name="Slots">The number of tasks that the member can run at once. It may be 0.</param>
 public sealed record MemberMeta(string Name, string Host, int GrpcPort, int HttpPort, int UdpPort, string Zone, int Slots)
 {
-    /// <summary>The longest string, in bytes of UTF-8.</summary>
+    /// <summary>The maximum length of a string, in UTF-8 bytes.</summary>
     public const int StringBytesMax = 255;
 
-    /// <summary>The longest encoded form, in bytes: two such records fit into one packet.</summary>
+    /// <summary>The maximum encoded size in bytes. Two records of this size fit in one packet.</summary>
     public const int BytesMax = 512;
 
-    /// <summary>The most slots a member may announce.</summary>
+    /// <summary>The maximum number of slots that a member may announce.</summary>
     public const int SlotsMax = 1_000_000;
 
-    /// <summary>What else the member can run than what every node can: words apart by single spaces. Empty: nothing. Words that a reader does not know are kept.</summary>
+    /// <summary>
+    /// Gets what the member can run beyond what every node can, as words separated by single spaces. It may be empty. A reader keeps words
+    /// that it doesn't know.
+    /// </summary>
     public string Capabilities { get; init; } = "";
 
-    /// <summary>True while it takes no new tasks; it holds state and answers as ever.</summary>
+    /// <summary>Gets a value indicating whether the member takes no new tasks. It still stores state and serves requests.</summary>
     public bool IsDraining { get; init; }
 
-    /// <summary>True while it hands its state over to the others, to leave for good: it owns nothing any more. It drains too.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the member is handing off its state in order to leave permanently. It then owns no buckets, and is
+    /// draining too.
+    /// </summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>The boot counter of the life in which its present state began: 0 where it never had to begin anew. See <see cref="MembershipCore.OnRemovals"/>.</summary>
+    /// <summary>
+    /// Gets the epoch in which the member's current state began, or 0 if it has never had to start over with empty state. See
+    /// <see cref="MembershipCore.OnRemovals"/>.
+    /// </summary>
     public ulong StateSince { get; init; }
 
-    /// <summary>What its operator says of it besides, in the form of <see cref="MemberTags.Ordered"/>. Empty: nothing.</summary>
+    /// <summary>Gets the tags that the operator has set, in the form of <see cref="MemberTags.Ordered"/>. It may be empty.</summary>
     public string Tags { get; init; } = "";
 
-    /// <summary>Its share of the state relative to the others, 1 to <see cref="RingMember.WeightMax"/>. All nodes make their ring by it.</summary>
+    /// <summary>
+    /// Gets the member's share of the state relative to other members, from 1 to <see cref="RingMember.WeightMax"/>. All nodes use it to
+    /// build the ring.
+    /// </summary>
     public int Weight { get; init; } = 1;
 
-    /// <summary>Which versions of packets it speaks.</summary>
+    /// <summary>Gets the packet versions that the member supports.</summary>
     public PacketVersions Versions { get; init; } = PacketVersions.Unsaid;
 
-    /// <summary>The highest language level that it understands; 0 for the first release, which says nothing of it.</summary>
+    /// <summary>
+    /// Gets the highest language level that the member supports. It is 0 for the first release, which doesn't announce a level.
+    /// </summary>
     public int Level { get; init; }
 
-    /// <summary>The percentage of all buckets that it asks to plan, as the <see cref="Centre"/>; 0 where it does not.</summary>
+    /// <summary>
+    /// Gets the percentage of all buckets that the member asks to plan as the central scheduler (<see cref="Centre"/>), or 0 if it doesn't.
+    /// </summary>
     public int CentreShare { get; init; }
 
-    /// <summary>True where its disk ends with its process: it leaves when it stops, and is removed once it is dead and its platform has dropped it.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the member's disk is lost when its process ends. Such a member leaves when it shuts down, and is
+    /// removed once it is dead and its platform no longer lists it.
+    /// </summary>
     public bool IsEphemeral { get; init; }
 
-    /// <summary>What a member with a later program says besides.</summary>
+    /// <summary>Additional fields from a member that runs a later release.</summary>
     internal LaterFields Later { get; init; }
 
-    /// <summary>How long the encoded form is at most while the node lives: whether it drains or leaves, and since when its state is its own, changes.</summary>
+    /// <summary>
+    /// Gets the largest encoded size that this metadata can reach while the node runs, allowing for changes to <c>IsDraining</c>,
+    /// <c>IsLeaving</c> and <c>StateSince</c>.
+    /// </summary>
     public int BytesAtMost => RecordCodec.EncodeMeta(this with { IsDraining = true, IsLeaving = true, StateSince = ulong.MaxValue }).Length;
 
-    /// <summary>The address of its gRPC port; an IPv6 address stands in brackets.</summary>
+    /// <summary>Gets the host and gRPC port as one address. An IPv6 address is enclosed in brackets.</summary>
     public string GrpcAddress => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{GrpcPort}" : $"{Host}:{GrpcPort}";
 
-    /// <summary>All that is wrong with it; nothing when it may be announced.</summary>
+    /// <summary>Returns a message for each error. The sequence is empty if the metadata may be announced.</summary>
     public IEnumerable<string> Validate()
     {
         foreach (var (name, text, mayBeEmpty) in Strings())
@@ -86,16 +109,16 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
         if (RecordCodec.EncodeMeta(this).Length > BytesMax) yield return $"All of it together must not exceed {BytesMax} bytes.";
     }
 
-    /// <summary>True when the member announces <paramref name="capability"/>.</summary>
+    /// <summary>Returns true if the member announces <paramref name="capability"/>.</summary>
     public bool Has(string capability) => CapabilityList().Contains(capability, StringComparer.Ordinal);
 
-    /// <summary>The words of <see cref="Capabilities"/>.</summary>
+    /// <summary>Returns the words of <see cref="Capabilities"/>.</summary>
     public string[] CapabilityList() => Capabilities.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>True when both are reached at the same place.</summary>
+    /// <summary>Returns true if both have the same host, UDP port and gRPC port.</summary>
     public bool HasAddressOf(MemberMeta other) => Host == other.Host && UdpPort == other.UdpPort && GrpcPort == other.GrpcPort;
 
-    /// <summary>A total order without meaning; it only makes two nodes choose alike between contradictory records.</summary>
+    /// <summary>Compares by an arbitrary total order, so that all nodes make the same choice between conflicting records.</summary>
     internal static int Compare(MemberMeta left, MemberMeta right) =>
         RecordCodec.EncodeMeta(left).AsSpan().SequenceCompareTo(RecordCodec.EncodeMeta(right));
 
@@ -104,8 +127,9 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
 }
 
 /// <summary>
-/// Fields of metadata that this program does not know, as they were written: told on with the rest, or nodes of two programs would never have one view.
+/// The raw bytes of the metadata fields that this release doesn't know. They are forwarded unchanged, because nodes of different releases
+/// would otherwise never have equal member tables.
 /// </summary>
-/// <param name="Count">How many.</param>
-/// <param name="Base64">Their bytes; a string, so that equal ones are equal.</param>
+/// <param name="Count">The number of fields.</param>
+/// <param name="Base64">The encoded fields. They are stored as a string to get value equality.</param>
 internal readonly record struct LaterFields(int Count, string Base64);

@@ -4,19 +4,20 @@ using Swim.Core.Ring;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// What one node knows of a member. Records of one member are totally ordered; the greater is the newer knowledge.
+/// One entry of the member table: what a node knows about a member. The records of a member are totally ordered, and the greater record is
+/// the newer information.
 /// </summary>
-/// <param name="Id">The member.</param>
-/// <param name="Epoch">Its boot counter, persisted by it and raised at every start.</param>
-/// <param name="Incarnation">Its refutation counter within the epoch.</param>
-/// <param name="State">What is believed of it.</param>
-/// <param name="Meta">What it said of itself at that epoch and incarnation.</param>
+/// <param name="Id">The member's ID.</param>
+/// <param name="Epoch">A counter that the member saves, and raises at each start.</param>
+/// <param name="Incarnation">A counter that the member raises within an epoch, to refute a suspicion or to change its metadata.</param>
+/// <param name="State">Whether the member is believed to be alive, suspect, dead or left.</param>
+/// <param name="Meta">The metadata that the member announced for this epoch and incarnation.</param>
 public sealed record MemberRecord(NodeId Id, ulong Epoch, ulong Incarnation, MemberState State, MemberMeta Meta)
 {
-    // Told far more often than made: to each of many peers, and compared with what each of them tells.
+    // The encoding is cached, because a record is sent and compared far more often than it is created.
     private Encoded? _encoded;
 
-    // Without what was derived: the copy is about to differ.
+    // The copy constructor omits the cached encoding, because a `with` expression is about to change the copy.
     private MemberRecord(MemberRecord other) =>
         (Id, Epoch, Incarnation, State, Meta) = (other.Id, other.Epoch, other.Incarnation, other.State, other.Meta);
 
@@ -25,35 +26,41 @@ public sealed record MemberRecord(NodeId Id, ulong Epoch, ulong Incarnation, Mem
         public ReadOnlySpan<byte> Meta => Bytes.AsSpan(MetaAt);
     }
 
-    /// <summary>The ordered part.</summary>
+    /// <summary>Gets the fields by which records are ordered.</summary>
     public Standing Standing => new(Epoch, Incarnation, State);
 
-    /// <summary>True for a member that takes part: Alive or Suspect.</summary>
+    /// <summary>Gets a value indicating whether the member is alive or suspect.</summary>
     public bool IsLive => State is MemberState.Alive or MemberState.Suspect;
 
-    /// <summary>True for a member that has a place on the ring, up or not: it neither left nor leaves. One that leaves holds cells until others have them, and owns none.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the member is on the hash ring, which means that it has neither left nor is leaving. It may be down.
+    /// A leaving member owns no buckets, but stores its cells until the new owners have them.
+    /// </summary>
     public bool IsOnRing => State != MemberState.Left && !Meta.IsLeaving;
 
-    /// <summary>As which it stands on the ring.</summary>
+    /// <summary>Gets the member's properties that determine its position and share on the ring.</summary>
     public RingMember AsRingMember => new(Id, Meta.Zone, Meta.Weight);
 
-    /// <summary>Its encoded form; not to be written to.</summary>
+    /// <summary>The encoded record. Callers must not modify it.</summary>
     internal byte[] Bytes => Encode().Bytes;
 
-    /// <summary>The encoded form of its metadata.</summary>
+    /// <summary>The encoded metadata.</summary>
     internal ReadOnlySpan<byte> MetaBytes => Encode().Meta;
 
-    /// <summary>The hash of its encoded form; 0 of one that left: nodes forget those at different times and agree all the same.</summary>
+    /// <summary>
+    /// The hash of the encoded record. It is 0 for a member that has left, so that tables still match although nodes delete such records at
+    /// different times.
+    /// </summary>
     internal ulong Hash => Encode().Hash;
 
     /// <summary>
-    /// True when <paramref name="rumour"/> must replace this record. Metadata decides only between two records that contradict each
-    /// other, as two processes with one identity make them.
+    /// Returns true if <paramref name="rumour"/> must replace this record. The metadata decides only between records that are otherwise
+    /// equal, which two processes with the same ID can produce.
     /// </summary>
     public bool IsSupersededBy(MemberRecord rumour) =>
         Standing == rumour.Standing ? Meta != rumour.Meta && MemberMeta.Compare(Meta, rumour.Meta) < 0 : Standing.IsBelow(rumour.Standing);
 
-    /// <summary>True when both say the same.</summary>
+    /// <summary>Returns true if both records have the same contents.</summary>
     public bool Equals(MemberRecord? other) => other is not null && Id == other.Id && Standing == other.Standing && Meta == other.Meta;
 
     /// <inheritdoc/>

@@ -1,17 +1,23 @@
 namespace Swim.Core.Membership;
 
-/// <summary>What a node believes of a member; ascending by strength within one incarnation. SWIM (Das et al. 2002) sections 3.2 and 4.2.</summary>
+/// <summary>
+/// Specifies what a node believes about a member (SWIM, Das et al. 2002, sections 3.2 and 4.2). Within one incarnation, a later value
+/// overrides an earlier value.
+/// </summary>
 public enum MemberState : byte
 {
-    /// <summary>It answers, or nobody has said otherwise.</summary>
+    /// <summary>The member responds, or no node has reported otherwise.</summary>
     Alive,
 
-    /// <summary>It did not answer a probe, direct or indirect; it still may refute.</summary>
+    /// <summary>The member answered neither a direct nor an indirect probe. It can still refute the suspicion.</summary>
     Suspect,
 
-    /// <summary>The suspicion ran out, or it stopped by itself. It keeps its place on the ring and stays probed; a higher incarnation revives it.</summary>
+    /// <summary>
+    /// The suspicion has expired, or the member has shut down. It stays on the ring and is still probed, and a higher incarnation revives
+    /// it.
+    /// </summary>
     Dead,
 
-    /// <summary>It left for good. Final within its epoch.</summary>
+    /// <summary>The member has left permanently. This state is final within its epoch.</summary>
     Left,
 }

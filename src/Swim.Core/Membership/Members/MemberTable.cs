@@ -4,36 +4,42 @@ using Swim.Core.Ring;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// All that is known of the members: one record each. A join-semilattice: merging takes the greater record per member, so it is
-/// idempotent, commutative and associative, and two nodes that heard the same, in any order, hold the same. Only who left is ever forgotten.
-/// Owned by one loop; <see cref="Snapshot"/> may be given away.
+/// A node's table of all known members, with one record each. Merging keeps the greater record of each member, so it is idempotent,
+/// commutative and associative, and two nodes that have received the same records in any order have equal tables. Only members that have
+/// left are ever deleted. The table must be used by one thread only, but its <see cref="Snapshot"/> can be shared.
 /// </summary>
 public sealed class MemberTable
 {
     private MembersSnapshot _snapshot = MembersSnapshot.Empty;
 
-    /// <summary>How many members are known, in whatever state.</summary>
+    /// <summary>Gets the number of known members, in any state.</summary>
     public int Count => _snapshot.Members.Count;
 
-    /// <summary>Equal for tables that differ in nothing but members that left: the sum of the records' hashes modulo 2^64, so that one change costs one hash.</summary>
+    /// <summary>
+    /// Gets a hash that is equal for tables that differ only in members that have left. It is the sum of the records' hashes modulo 2^64,
+    /// so a change costs one hash.
+    /// </summary>
     public ulong Fingerprint => _snapshot.Fingerprint;
 
-    /// <summary>Names the ring that the members make: <see cref="MembersSnapshot.Ring"/>.</summary>
+    /// <summary>Gets the fingerprint of the ring that these members form. See <see cref="MembersSnapshot.Ring"/>.</summary>
     public ulong Ring => _snapshot.Ring;
 
-    /// <summary>The lower half of it, which is what packets carry: that two rings have the same is one chance in four billion, and then one changes too early.</summary>
+    /// <summary>
+    /// Gets the lower 32 bits of <c>Ring</c>, which is what packets carry. A collision has a chance of one in four billion, and only makes
+    /// a ring change too early.
+    /// </summary>
     public uint RingInShort => (uint)Ring;
 
-    /// <summary>As <see cref="MembersSnapshot.IsRingAgreed"/>.</summary>
+    /// <summary>Gets the value of <see cref="MembersSnapshot.IsRingAgreed"/>.</summary>
     public bool IsRingAgreed => _snapshot.IsRingAgreed;
 
-    /// <summary>The record of <paramref name="id"/>; null when unknown.</summary>
+    /// <summary>Returns the record of <paramref name="id"/>, or null if the member is unknown.</summary>
     public MemberRecord? Find(NodeId id) => _snapshot.Members.TryGetValue(id, out var record) ? record : null;
 
-    /// <summary>The table as it is now. Costs nothing: it shares its structure with earlier ones.</summary>
+    /// <summary>Returns an immutable snapshot of the table. Nothing is copied.</summary>
     public MembersSnapshot Snapshot() => _snapshot;
 
-    /// <summary>Takes <paramref name="record"/> if it is greater than the one known. True when the table changed.</summary>
+    /// <summary>Stores <paramref name="record"/> if it is greater than the known record. Returns true if the table has changed.</summary>
     public bool Merge(MemberRecord record)
     {
         var known = Find(record.Id);
@@ -50,47 +56,52 @@ public sealed class MemberTable
         return true;
     }
 
-    /// <summary>Remembers that the life of this record was stopped in order, if it was, and if the table has a later one.</summary>
+    /// <summary>
+    /// Remembers that this record's epoch ended with a graceful shutdown, if the record was draining and the table has a later epoch of the
+    /// member.
+    /// </summary>
     internal void NoteEarlierLife(MemberRecord last)
     {
         if (last.Meta.IsDraining && Find(last.Id)?.Epoch > last.Epoch)
             _snapshot = _snapshot with { StoppedEpochs = _snapshot.StoppedEpochs.With(last.Id, last.Epoch) };
     }
 
-    /// <summary>Takes up the stops that this node knew of before its restart.</summary>
+    /// <summary>Restores the graceful shutdowns that this node saved before its restart.</summary>
     internal void Restore(StoppedEpochs saved) => _snapshot = _snapshot with { StoppedEpochs = saved };
 
-    /// <summary>Enough others make the same ring of the members: so it is until these make another one.</summary>
+    /// <summary>Records that enough other members compute the same ring. That holds until the members form a different ring.</summary>
     public void AgreeOnRing() => _snapshot = _snapshot with { Version = _snapshot.Version + 1, IsRingAgreed = true };
 
-    /// <summary>Drops the record of a member that left; the fingerprint stays the same.</summary>
+    /// <summary>Deletes the record of a member that has left. The fingerprint doesn't change.</summary>
     public void Forget(NodeId id)
     {
         Invariant.Holds(Find(id) is { State: MemberState.Left }, "only members that left are deleted");
         _snapshot = _snapshot.Without(id);
     }
 
-    /// <summary>Takes the greater record of every member.</summary>
+    /// <summary>Merges every record of the other table.</summary>
     public void Merge(MemberTable other)
     {
         foreach (var record in other._snapshot.Members.Values) Merge(record);
     }
 
-    /// <summary>Begins with these members: an empty table takes over the structure, so that many tables of one process share it.</summary>
+    /// <summary>
+    /// Initializes an empty table with a snapshot, without copying it, so that many simulated nodes in one process can share it.
+    /// </summary>
     internal void Begin(MembersSnapshot met)
     {
         Invariant.Holds(Count == 0, "only an empty table takes over another");
         _snapshot = met;
     }
 
-    // Most changes are of states, and change no ring.
+    // Most changes affect only a member's state, and leave the ring's fingerprint as it is.
     private ulong RingWith(MemberRecord? before, MemberRecord after)
     {
         RingMember? had = before is { IsOnRing: true } ? before.AsRingMember : null, has = after.IsOnRing ? after.AsRingMember : null;
         return had == has ? Ring : Ring - (had?.Hash ?? 0) + (has?.Hash ?? 0);
     }
 
-    /// <summary>How <paramref name="view"/> relates to what is known, without decoding its metadata.</summary>
+    /// <summary>Compares <paramref name="view"/> with the known record, without decoding its metadata.</summary>
     internal Relation Compare(in RecordView view)
     {
         if (Find(view.Id) is not { } known) return Relation.Unknown;
@@ -99,21 +110,24 @@ public sealed class MemberTable
     }
 }
 
-/// <summary>How a received record relates to the one known.</summary>
+/// <summary>Describes how a received member record compares with the record in the table.</summary>
 internal enum Relation : byte
 {
-    /// <summary>Nothing is known of the member.</summary>
+    /// <summary>The member isn't in the table.</summary>
     Unknown,
 
-    /// <summary>It replaces the known one.</summary>
+    /// <summary>The received record replaces the known record.</summary>
     Newer,
 
-    /// <summary>It is the known one.</summary>
+    /// <summary>The records are equal.</summary>
     Same,
 
-    /// <summary>The known one is newer.</summary>
+    /// <summary>The known record is newer.</summary>
     Older,
 
-    /// <summary>Same standing, other bytes of metadata: another encoding, or two processes with one identity.</summary>
+    /// <summary>
+    /// The epoch, incarnation and state are equal, but the metadata bytes differ. Either the encoding differs, or two processes use the
+    /// same ID.
+    /// </summary>
     Contradicts,
 }

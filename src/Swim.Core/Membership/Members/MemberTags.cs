@@ -1,12 +1,14 @@
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// What an operator says of a member beside what the cluster must know: <c>KEY=VALUE</c>, several apart by commas.
-/// Nodes act only on <c>region</c>. One text has one form, ascending by key, so that nodes can compare it.
+/// Parses and validates the tags that an operator can set on a member: <c>KEY=VALUE</c> pairs, separated by commas. Only the <c>region</c>
+/// tag affects how nodes behave. The canonical form is ordered by key, so that nodes can compare tags as text.
 /// </summary>
 public static class MemberTags
 {
-    /// <summary>What is wrong with <paramref name="tags"/>, as the end of a sentence about them; null when nothing is.</summary>
+    /// <summary>
+    /// Returns an error message for <paramref name="tags"/> that completes a sentence about them, or null if they are valid.
+    /// </summary>
     public static string? FaultIn(string tags)
     {
         var keys = new SortedSet<string>(StringComparer.Ordinal);
@@ -22,14 +24,14 @@ public static class MemberTags
         return null;
     }
 
-    /// <summary>The one form of <paramref name="tags"/>, in which <see cref="FaultIn"/> finds no fault.</summary>
+    /// <summary>Returns the canonical form of <paramref name="tags"/>, which must be valid according to <see cref="FaultIn"/>.</summary>
     public static string Ordered(string tags) => string.Join(',', Items(tags).OrderBy(KeyOf, StringComparer.Ordinal));
 
-    /// <summary>The value of <c>region</c>; null where there is none.</summary>
+    /// <summary>Returns the value of the <c>region</c> tag, or null if there is none.</summary>
     public static string? RegionOf(string tags) =>
         PairsOf(tags).FirstOrDefault(static tag => tag.Key.Equals("region", StringComparison.OrdinalIgnoreCase)).Value;
 
-    /// <summary>Each key with its value.</summary>
+    /// <summary>Returns each key with its value.</summary>
     public static IEnumerable<KeyValuePair<string, string>> PairsOf(string tags) =>
         Items(tags).Select(static item => KeyValuePair.Create(KeyOf(item), item[(KeyOf(item).Length + 1)..]));
 

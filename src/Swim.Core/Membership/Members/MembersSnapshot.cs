@@ -4,25 +4,34 @@ using Swim.Core.Ring;
 
 namespace Swim.Core.Membership;
 
-/// <summary>An immutable view of the membership, safe to read from any thread.</summary>
-/// <param name="Version">Grows with every change; counts only within one process.</param>
-/// <param name="Members">All known members in whatever state, this node included, ascending by id.</param>
-/// <param name="Fingerprint">Equal on two nodes exactly when they hold the same records of members that have not left (up to a collision of 64 bits).</param>
+/// <summary>
+/// An immutable snapshot of a node's member table, which can be read from any thread. The membership loop passes it to the state core after
+/// each change.
+/// </summary>
+/// <param name="Version">A number that increases with each change. It is meaningful only within one process.</param>
+/// <param name="Members">All known members in any state, including this node, ordered by ID.</param>
+/// <param name="Fingerprint">
+/// A hash that, barring a 64-bit collision, is equal on two nodes exactly if they have the same records for the members that haven't left.
+/// </param>
 public sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<NodeId, MemberRecord> Members, ulong Fingerprint)
 {
-    /// <summary>Equal on two nodes exactly when their members make the same ring: <see cref="RingMember.FingerprintOf"/>.</summary>
+    /// <summary>
+    /// Gets a hash that is equal on two nodes exactly if their members form the same ring. See <see cref="RingMember.FingerprintOf"/>.
+    /// </summary>
     public ulong Ring { get; init; }
 
-    /// <summary>True once enough other members made the same ring of those they know (<see cref="RingAgreement"/>).</summary>
+    /// <summary>Gets a value indicating whether enough other members have computed the same ring (<see cref="RingAgreement"/>).</summary>
     public bool IsRingAgreed { get; init; } = true;
 
-    /// <summary>The earlier lives that this node saw draining when they ended. They are saved, but not sent.</summary>
+    /// <summary>
+    /// The earlier epochs that this node saw end with a graceful shutdown. They are saved to disk, but not sent to peers.
+    /// </summary>
     internal StoppedEpochs StoppedEpochs { get; init; } = StoppedEpochs.None;
 
-    /// <summary>Nobody is known.</summary>
+    /// <summary>A snapshot without members.</summary>
     public static readonly MembersSnapshot Empty = new(0, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty, 0);
 
-    /// <summary>A snapshot of these records, which differ in their ids.</summary>
+    /// <summary>Creates a snapshot of these records, which must have distinct IDs.</summary>
     public static MembersSnapshot Of(IEnumerable<MemberRecord> records)
     {
         var members = records.ToImmutableSortedDictionary(static record => record.Id, static record => record);
@@ -32,13 +41,13 @@ public sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<Nod
         };
     }
 
-    /// <summary>The same without a member that left.</summary>
+    /// <summary>Returns a snapshot without a member that has left.</summary>
     internal MembersSnapshot Without(NodeId id) =>
         this with { Version = Version + 1, Members = Members.Remove(id), StoppedEpochs = StoppedEpochs.Without(id) };
 
-    /// <summary>The members that are Alive or Suspect, ascending by id.</summary>
+    /// <summary>Gets the members that are alive or suspect, ordered by ID.</summary>
     public IEnumerable<MemberRecord> Live => Members.Values.Where(member => member.IsLive);
 
-    /// <summary>The state of <paramref name="id"/>; null when it is unknown.</summary>
+    /// <summary>Returns the state of <paramref name="id"/>, or null if the member is unknown.</summary>
     public MemberState? StateOf(NodeId id) => Members.TryGetValue(id, out var member) ? member.State : null;
 }

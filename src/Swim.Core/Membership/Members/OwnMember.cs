@@ -2,7 +2,10 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Membership;
 
-/// <summary>This node's own record, and how it rises above what others say of it (SWIM section 4.2: only the member itself raises its incarnation).</summary>
+/// <summary>
+/// Holds this node's own member record, and creates the record that refutes what other nodes report about it. Only a member itself raises
+/// its incarnation (SWIM section 4.2).
+/// </summary>
 internal sealed class OwnMember
 {
     private MemberRecord _record;
@@ -13,7 +16,7 @@ internal sealed class OwnMember
         Bytes = _record.Bytes;
     }
 
-    /// <summary>The record to be told.</summary>
+    /// <summary>The record that this node announces.</summary>
     public MemberRecord Record
     {
         get => _record;
@@ -24,12 +27,13 @@ internal sealed class OwnMember
         }
     }
 
-    /// <summary>Its encoded form.</summary>
+    /// <summary>The encoded record.</summary>
     public byte[] Bytes { get; private set; }
 
     /// <summary>
-    /// The own record as it must be to replace <paramref name="told"/>: a higher incarnation, or a new epoch where the others know a
-    /// higher one (a data directory restored from a copy) or hold this node for one that left, which is final within an epoch.
+    /// Returns a local record that overrides <paramref name="told"/>. Normally it has a higher incarnation. It has a new epoch if the peers
+    /// know a higher epoch, as after a data directory was restored from a copy. The same applies if they believe that this node has left,
+    /// because that is final within an epoch.
     /// </summary>
     public MemberRecord Above(Standing told, Outbox outbox)
     {

@@ -2,18 +2,19 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>A set of members to draw from at random; ascending by id, so that a draw depends on nothing but the seed and the set.</summary>
+/// <summary>
+/// A set of members from which the membership protocol picks peers at random. It is ordered by ID, so that a pick depends only on the
+/// random seed and the contents of the set.
+/// </summary>
 internal sealed class PeerSet
 {
     private readonly List<NodeId> _ids = [];
 
-    /// <summary>How many there are.</summary>
     public int Count => _ids.Count;
 
-    /// <summary>True when the member is in it.</summary>
     public bool Has(NodeId id) => _ids.BinarySearch(id) >= 0;
 
-    /// <summary>Puts a member in or takes it out. True when that changed the set.</summary>
+    /// <summary>Adds or removes a member. Returns true if the set has changed.</summary>
     public bool Set(NodeId id, bool isIn)
     {
         var place = _ids.BinarySearch(id);
@@ -23,18 +24,19 @@ internal sealed class PeerSet
         return true;
     }
 
-    /// <summary>All of them, ascending.</summary>
+    /// <summary>The members, ordered by ID.</summary>
     public IReadOnlyList<NodeId> Ids => _ids;
 
-    /// <summary>One at random; none when the set is empty.</summary>
+    /// <summary>Returns a random member, or <c>NodeId.None</c> if the set is empty.</summary>
     public NodeId Draw(Prng prng) => _ids.Count == 0 ? NodeId.None : _ids[prng.Next(_ids.Count)];
 
-    /// <summary>Up to <paramref name="count"/> different ones at random, except one.</summary>
+    /// <summary>Returns up to <paramref name="count"/> distinct random members, other than <c>except</c>.</summary>
     public List<NodeId> Draw(Prng prng, int count, NodeId except = default)
     {
         if (_ids.Count <= count) return _ids.FindAll(id => id != except);
         var drawn = new List<NodeId>(count);
-        // Few of many: drawing again is cheaper than shuffling. The bound may leave one short where there are hardly more than wanted.
+        // To pick a few of many members, retrying is cheaper than shuffling. The limit on tries may leave the result short if the set is
+        // barely larger than the count.
         for (var tries = 4 * count + 4; tries > 0 && drawn.Count < count; tries--)
         {
             var id = Draw(prng);

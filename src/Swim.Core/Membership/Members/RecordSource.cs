@@ -1,17 +1,24 @@
 namespace Swim.Core.Membership;
 
-/// <summary>Where a record came from; it decides how far it is believed and spread.</summary>
+/// <summary>
+/// Specifies where a received member record came from. <c>Roster</c> uses it to decide how far to trust the record, and whether to gossip
+/// it.
+/// </summary>
 internal enum RecordSource : byte
 {
-    /// <summary>A rumour: believed as it is, spread on.</summary>
+    /// <summary>Gossip from another node. The record is trusted and passed on.</summary>
     Gossip,
 
-    /// <summary>The member itself.</summary>
+    /// <summary>The member that the record describes.</summary>
     Subject,
 
-    /// <summary>A push-pull with somebody else: one view alone buries nobody.</summary>
+    /// <summary>
+    /// A push-pull with another node. One node's view can't declare a live member dead, so such a record only makes the member suspect.
+    /// </summary>
     PushPull,
 
-    /// <summary>The same, by a node that knows little: members new to it are not spread, since everybody else knows them.</summary>
+    /// <summary>
+    /// A push-pull of a node that knows few members. Members that are new to it aren't gossiped, because all other nodes already know them.
+    /// </summary>
     PushPullOfJoiner,
 }

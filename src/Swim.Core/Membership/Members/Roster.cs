@@ -4,12 +4,14 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// What this node believes: the member table and all that follows from a change of it (whom to probe, what to spread, which
-/// suspicions run, what to tell the operator). Holds the input filters; the table's own merge knows none.
+/// The central state of the membership protocol: the member table, and everything that must be kept in step with it. That includes which
+/// members to probe, which updates to gossip and which suspicions are running. Every change to the table goes through this class, which
+/// filters received records first and notifies the operator afterward.
 /// </summary>
 internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng prng, LoopWatch watch, UpdateSpread spread, RejectCounts rejects)
 {
-    // A member refutes a few times in its life; what lies farther ahead was made up, and would leave no room above it.
+    // A member refutes only a few times while it runs. A larger jump in epoch or incarnation is bogus, and would leave no values above it
+    // for a refutation.
     private const ulong JumpMax = 1UL << 32;
 
     private readonly Suspicions _suspicions = new(options, watch, spread);
@@ -19,61 +21,69 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     private IsolationDetector? _isolation;
     private bool _hasRemovals;
 
-    /// <summary>All known members, this node included.</summary>
+    /// <summary>All known members, including this node.</summary>
     public MemberTable Table { get; } = new();
 
-    /// <summary>This node as the others are to know it.</summary>
+    /// <summary>This node's own record.</summary>
     public OwnMember Own { get; } = new(setup);
 
-    /// <summary>Which versions of packets this node speaks.</summary>
+    /// <summary>The packet versions that this node supports.</summary>
     public PacketVersions Versions => setup.Meta.Versions;
 
-    /// <summary>The others that are Alive or Suspect and speak a version that this node does: it could only wrong the rest, whom those watch that understand them.</summary>
+    /// <summary>
+    /// The other members that are alive or suspect, and share a packet version with this node. Only these are probed, because probing an
+    /// incompatible member could only produce a false suspicion.
+    /// </summary>
     public PeerSet Live { get; } = new();
 
-    /// <summary>The others that are up and speak no version that this node does, by what is known of them.</summary>
+    /// <summary>
+    /// The other members that are up but, as far as is known, share no packet version with this node. Compatible members monitor them.
+    /// </summary>
     public PeerSet Foreign { get; } = new();
 
-    /// <summary>The others that are Dead.</summary>
+    /// <summary>The other members that are dead.</summary>
     public PeerSet Dead { get; } = new();
 
-    /// <summary>Whom to probe next.</summary>
+    /// <summary>The order in which live members are probed.</summary>
     public ProbeOrder Order { get; } = new(prng);
 
-    /// <summary>What to piggyback.</summary>
+    /// <summary>The updates that are piggybacked on outgoing packets.</summary>
     public Dissemination News { get; } = new();
 
-    /// <summary>When each member was last heard of by itself.</summary>
+    /// <summary>The time when each member last sent a packet to this node.</summary>
     public Traffic Traffic { get; } = new();
 
-    /// <summary>Members to look at before their turn, since others suspect them or their connection broke: taken out by whoever looks.</summary>
+    /// <summary>
+    /// The members to probe ahead of their turn, because other nodes suspect them or their connection has closed. The failure detector
+    /// empties the list.
+    /// </summary>
     public List<NodeId> ToCheck { get; } = [];
 
-    /// <summary>How long to await each peer.</summary>
+    /// <summary>The adaptive probe timeout of each peer.</summary>
     public PeerTimeouts Timeouts { get; } = new(options);
 
-    /// <summary>How far each peer is.</summary>
+    /// <summary>The measured round-trip time to each peer.</summary>
     public PeerDistances Distances { get; } = new(setup.Id);
 
-    /// <summary>How many suspicions run.</summary>
+    /// <summary>The number of running suspicions.</summary>
     public int SuspicionCount => _suspicions.Count;
 
-    /// <summary>Whether this node hears anybody.</summary>
+    /// <summary>Detects whether this node is cut off from all members.</summary>
     public IsolationDetector IsolationDetector => _isolation ??= new IsolationDetector(this, options, watch);
 
-    /// <summary>How far this node doubts itself.</summary>
+    /// <summary>The score that lengthens this node's timeouts when it may be slow itself.</summary>
     public LocalHealth Health { get; } = new(options.LocalHealthMax);
 
-    /// <summary>How many members take part, this node included.</summary>
+    /// <summary>The number of live members, including this node.</summary>
     public int LiveCount => Live.Count + 1;
 
-    /// <summary>Monotonic time of the latest death taken note of.</summary>
+    /// <summary>The monotonic time when a member was last marked as dead.</summary>
     public long LastDeathTicks { get; private set; }
 
-    /// <summary>Monotonic time of the latest change of the table.</summary>
+    /// <summary>The monotonic time of the latest change to the table.</summary>
     public long LastChangeTicks { get; private set; }
 
-    /// <summary>Takes up the own record and those of an earlier life.</summary>
+    /// <summary>Adds this node's own record, and the records that were saved before its restart.</summary>
     public void Start(Now now, Outbox outbox)
     {
         Traffic.OnAnything(now);
@@ -87,22 +97,26 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         }
     }
 
-    /// <summary>The language level that the cluster uses: a node below it does not join.</summary>
+    /// <summary>The cluster's language level. A node below this level can't join.</summary>
     public int Level { get; set; }
 
-    /// <summary>Takes up what somebody said, if it is news. Returns how it related to what was known before.</summary>
+    /// <summary>
+    /// Merges a received record if it is new and passes the filters. Returns how it compared with the previously known record.
+    /// </summary>
     public Relation Learn(in RecordView view, RecordSource source, Now now, Outbox outbox)
     {
         if (view.Id == Own.Record.Id) return LearnOfSelf(view, now, outbox);
         var relation = Table.Compare(view);
         if (relation == Relation.Same) Corroborate(view.Id, view.Reporters.Span, now, outbox);
         var known = Table.Find(view.Id);
-        // Of a life or incarnation not heard of yet: what it is about comes by other ways.
+        // A record without metadata can't be used for an unknown epoch or incarnation. The full record will arrive in another packet or by
+        // push-pull.
         if (view.Meta.IsEmpty && !IsOfSameLife(known, view.Standing)) return Relation.Older;
         if (relation is Relation.Same or Relation.Older) return relation;
         if (WhyNot(known, view, now) is { } reason) Reject(reason, outbox);
         else if (!TryMetaOf(view, known, out var meta)) Reject(RejectReason.BadMeta, outbox);
-        // Of one that joined beyond a split others tell.
+        // Only a node's own attempt to join is rejected for its level. If it has already joined on the other side of a partition, other
+        // members report it.
         else if (source == RecordSource.Subject && meta.Level < Level && view.Standing.State != MemberState.Left
             && known is null or { State: MemberState.Left })
             Reject(RejectReason.OtherVersion, outbox);
@@ -111,8 +125,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     }
 
     /// <summary>
-    /// Takes in who was removed up to which epoch, and holds those for left. Of members that had left already only a removal after the first call is told: that one brings
-    /// what an earlier life of this node knew.
+    /// Records which members were removed up to which epoch, and marks them as left. The first call only restores what this node knew
+    /// before its restart, so it issues no notice for members that had already left.
     /// </summary>
     public void OnRemovals(IEnumerable<KeyValuePair<NodeId, ulong>> removals, Now now, Outbox outbox)
     {
@@ -129,13 +143,16 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         _hasRemovals = true;
     }
 
-    /// <summary>A packet of this sender came that proves that it was there just now.</summary>
+    /// <summary>Records a packet that proves that its sender was up just now.</summary>
     public void OnPacketOf(NodeId id, Now now)
     {
         if (Table.Find(id) is not null) Traffic.OnPacket(id, now);
     }
 
-    /// <summary>True when somebody else found the member silent: then that it is silent here too says nothing against this node.</summary>
+    /// <summary>
+    /// Returns true if another node has also found the member unresponsive. A failed probe of that member then doesn't point to a local
+    /// problem.
+    /// </summary>
     public bool IsAccusedByOthers(NodeId id)
     {
         foreach (var reporter in _suspicions.ReportersOf(id).Span) if (reporter != Own.Record.Id) return true;
@@ -143,12 +160,12 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     }
 
     /// <summary>
-    /// A probe of <paramref name="id"/> failed, and its machine <paramref name="isRefused">refused</paramref> a connection or not: it is suspected, or one more node
-    /// finds it silent. True when the suspicion is new.
+    /// Suspects a member after a failed probe, or confirms the existing suspicion. <paramref name="isRefused"/> is true if the member's
+    /// machine refused a connection. Returns true if the suspicion is new.
     /// </summary>
     public bool Suspect(NodeId id, Now now, Outbox outbox, bool isRefused = false)
     {
-        // One that came back meanwhile in versions that this node does not speak could not answer.
+        // The member may have restarted with packet versions that this node doesn't support, in which case it couldn't answer.
         if (!Live.Has(id) || Table.Find(id) is not { } known) return false;
         if (known.State == MemberState.Alive) Accept(known with { State = MemberState.Suspect }, RecordSource.Gossip, now, outbox, [Own.Record.Id]);
         else Corroborate(id, [Own.Record.Id], now, outbox);
@@ -156,7 +173,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         return known.State == MemberState.Alive;
     }
 
-    /// <summary>The suspicion timer <paramref name="timer"/> came back: the member is dead, unless the timer is stale.</summary>
+    /// <summary>Declares the suspect dead, unless <paramref name="timer"/> is stale or the suspicion is extended.</summary>
     public void OnSuspicionTimer(NodeTimer timer, Now now, Outbox outbox)
     {
         if (Table.Find(new NodeId(timer.Subject)) is not { State: MemberState.Suspect } known) return;
@@ -169,7 +186,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         if (doubt is { } reason) outbox.Notify(new VoteWithheld(known.Id, known.Meta.Name, reason));
     }
 
-    /// <summary>Changes the own record; the new one must be greater.</summary>
+    /// <summary>Replaces this node's own record and gossips it. The new record must be greater than the old record.</summary>
     public void Become(MemberRecord own, Now now)
     {
         Own.Record = own;
@@ -178,27 +195,29 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         NoteChange(now);
     }
 
-    /// <summary>Says anew that this node is there: SWIM section 4.2 lets a member raise its incarnation at any time.</summary>
+    /// <summary>Announces again that this node is up. SWIM section 4.2 lets a member raise its incarnation at any time.</summary>
     public void SayAnew(Now now) => Become(Own.Record with { Incarnation = Own.Record.Incarnation + 1 }, now);
 
-    /// <summary>Counts something dropped; the operator hears of it ever more rarely.</summary>
+    /// <summary>Counts a dropped input, and notifies the operator at exponentially growing intervals.</summary>
     public void Reject(RejectReason reason, Outbox outbox)
     {
         var count = rejects.Count(reason);
         if (long.IsPow2(count)) outbox.Notify(new InputRejected(reason, count));
     }
 
-    /// <summary>Who answers at this address speaks no version that this node does; counted, and told ever more rarely.</summary>
+    /// <summary>
+    /// Counts a node that supports none of this node's packet versions, and notifies the operator at exponentially growing intervals.
+    /// </summary>
     public void RejectVersions(string address, PacketVersions theirs, Outbox outbox)
     {
         if (long.IsPow2(rejects.Count(RejectReason.OtherVersion))) outbox.Notify(new NoCommonVersion(address, Versions, theirs));
     }
 
-    /// <summary>Two processes use one id: says so, not too often.</summary>
+    /// <summary>Warns, with a rate limit, that two processes use the same ID.</summary>
     public void NoteConflict(NodeId id, MemberMeta one, MemberMeta other, Now now, Outbox outbox) =>
         _conflicts.Note(id, one, other, now, outbox);
 
-    // The same suspicion by others: who takes part and is not the suspect itself confirms it.
+    // Adds the reporters of an existing suspicion as confirmations. Only live members other than the suspect count.
     private void Corroborate(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
         if (reporters.IsEmpty || Table.Find(id) is not { State: MemberState.Suspect } known) return;
@@ -216,6 +235,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         return [.. credible];
     }
 
+    // Refutes any record of this node that is newer than, or conflicts with, its own record.
     private Relation LearnOfSelf(in RecordView view, Now now, Outbox outbox)
     {
         var own = Own.Record;
@@ -244,14 +264,15 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         if (epoch >= Own.Record.Meta.StateSince) outbox.Add(new DeclaredLeft(epoch));
     }
 
-    // Of a life that was removed, or of a later one that has not put that life's state aside.
+    // A record counts as left if its epoch was removed, or if it is from a later epoch that still uses the removed state.
     private MemberRecord Bar(MemberRecord record)
     {
         var isBarred = record.State != MemberState.Left && _removed.TryGetValue(record.Id, out var epoch) && (record.Epoch <= epoch || record.Meta.StateSince <= epoch);
         return isBarred ? record with { State = MemberState.Left } : record;
     }
 
-    // An earlier life of this node has a lower epoch. A live record above ours at another address is somebody else's doing.
+    // This node's earlier runs have lower epochs. So a live record that is newer than its own, and has another address, must come from
+    // another process.
     private bool IsOtherProcess(in RecordView view, out MemberMeta other) =>
         RecordCodec.TryDecodeMeta(view.Meta, out other) && view.Standing.State <= MemberState.Suspect && !other.HasAddressOf(Own.Record.Meta);
 
@@ -269,6 +290,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         return told.Epoch - known.Epoch > JumpMax || (told.Incarnation > knownIncarnation && told.Incarnation - knownIncarnation > JumpMax);
     }
 
+    // A reported death of a live member counts only as a suspicion if it comes from a push-pull, or if this node has evidence against it.
     private MemberRecord Filter(MemberRecord? known, MemberRecord told, RecordSource source, Now now)
     {
         if (told.State != MemberState.Dead || known is not { IsLive: true }) return told;
@@ -276,10 +298,12 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         return isHearsay || (options.DoubtsItself && IsContradicted(known, told, source, now)) ? told with { State = MemberState.Suspect } : told;
     }
 
-    // A rumour of a death that others found, about a life heard of by itself just now. Who said itself that it stops is believed.
+    // Gossip reports a death, although the member has sent a packet within the last period. A member that announced its own shutdown is
+    // believed.
     private bool IsContradicted(MemberRecord known, MemberRecord told, RecordSource source, Now now) =>
         source == RecordSource.Gossip && known.Epoch == told.Epoch && !told.Meta.IsDraining && Traffic.IsHeardSince(told.Id, now.Ticks - options.ProtocolPeriod.Ticks);
 
+    // Merges another member's record, and updates everything that depends on the table.
     private void Accept(MemberRecord record, RecordSource source, Now now, Outbox outbox, ReadOnlySpan<NodeId> reporters = default)
     {
         var known = Table.Find(record.Id);
@@ -297,7 +321,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         if (record.State == MemberState.Suspect) OnSuspect(record.Id, reporters, now, outbox);
         else _suspicions.End(record.Id);
         if (known is not null || source != RecordSource.PushPullOfJoiner) News.Offer(record, _suspicions.ReportersOf(record.Id).Span, isShort: IsOfSameLife(known, record.Standing) && known!.Meta == record.Meta);
-        // Who was first heard of as silent has joined all the same.
+        // A member that is already suspect when it is first seen has still joined.
         if (record.State == MemberState.Suspect && known?.Epoch != record.Epoch) outbox.Notify(JoinOf(record));
         if (NoticeOf(known, record) is { } notice) outbox.Notify(notice);
         if (record.IsLive && known?.Epoch != record.Epoch && !Understands(record)) outbox.Notify(new NoCommonVersion(record.Meta.GrpcAddress, Versions, record.Meta.Versions));
@@ -305,7 +329,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
 
     private bool IsFull => Table.Count >= options.MembersMax;
 
-    // Whoever left takes nobody's place: it was forgotten here, or counts for nothing.
+    // Deletes the record of a member that has left if the table is full. A record that is itself left never displaces another, because it
+    // was either deleted here before or doesn't matter.
     private bool MakeRoom(MemberRecord newcomer, Now now)
     {
         if (!IsFull) return true;
@@ -333,7 +358,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         spread.OnChange(now);
     }
 
-    // One that said itself that it stops was no mistake, and comes back as another life.
+    // A member that returns in the same epoch was falsely suspected. A member that really stopped returns with a new epoch, and its
+    // statistics start over.
     private void Judge(MemberRecord before, MemberRecord after, Now now)
     {
         if (before.Epoch != after.Epoch || after.State == MemberState.Left)
@@ -346,7 +372,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
 
     private void Sort(MemberRecord record)
     {
-        // Whatever they spoke before they died: they may come back, or be found behind a split, with another program.
+        // Dead members are probed whatever versions they supported, because they may return, or be found behind a partition, with another
+        // release.
         Dead.Set(record.Id, record.State == MemberState.Dead);
         var isPeer = record.IsLive && Understands(record);
         Foreign.Set(record.Id, record.IsLive && !isPeer);
@@ -377,7 +404,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         Order.Fill(Live);
     }
 
-    // Equal metadata is decoded and kept once: it outlives most changes of state.
+    // Unchanged metadata is reused instead of decoded again, because most updates change only the state.
     private static bool TryMetaOf(in RecordView view, MemberRecord? known, out MemberMeta meta)
     {
         if (known is null || !(view.Meta.IsEmpty || known.MetaBytes.SequenceEqual(view.Meta.Span))) return RecordCodec.TryDecodeMeta(view.Meta, out meta);

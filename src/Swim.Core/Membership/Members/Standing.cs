@@ -1,17 +1,17 @@
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The part of a member record that is ordered: of two standings of one member the higher one is the newer knowledge. A total
-/// order, so that taking the maximum is idempotent, commutative and associative.
+/// The fields by which the records of one member are ordered. The higher value is the newer information. The order is total, so taking the
+/// maximum is idempotent, commutative and associative.
 /// </summary>
-/// <param name="Epoch">The member's boot counter.</param>
-/// <param name="Incarnation">Its refutation counter within the epoch; only the member itself raises it.</param>
-/// <param name="State">What is believed of it.</param>
+/// <param name="Epoch">A counter that the member raises at each start.</param>
+/// <param name="Incarnation">A counter within the epoch that only the member itself raises, for example to refute a suspicion.</param>
+/// <param name="State">Whether the member is believed to be alive, suspect, dead or left.</param>
 public readonly record struct Standing(ulong Epoch, ulong Incarnation, MemberState State)
 {
     /// <summary>
-    /// True when <paramref name="other"/> replaces this. SWIM (Das et al. 2002) section 4.2 with boot epochs, and with one departure:
-    /// a higher incarnation beats Dead as well, since a detector that can be wrong must let the wronged return.
+    /// Returns true if <paramref name="other"/> overrides this value. The order is that of SWIM (Das et al. 2002, section 4.2) with epochs
+    /// added. Unlike in the paper, a higher incarnation also overrides dead, so that a member that was falsely declared dead can return.
     /// </summary>
     public bool IsBelow(Standing other) => other switch
     {

@@ -4,8 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The latest epochs in which each member was stopped in order. There are several, since an attempt can outlast quick restarts of its
-/// executor: the planner waits for the worker's lease first.
+/// An immutable record of the latest epochs in which each member shut down gracefully. It lets a planner tell whether an attempt was
+/// interrupted by a shutdown or by a crash. Several epochs are kept, because the planner first waits for the worker's lease, and the
+/// executor can restart more than once in that time.
 /// </summary>
 internal sealed class StoppedEpochs
 {

@@ -1,23 +1,24 @@
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Encrypts and authenticates the packets of one node; the host gives one where the cluster has keys. Called by the membership loop
-/// only. A packet of the same node is never sealed under the same key and nonce twice, and none is opened twice.
+/// Encrypts ("seals") and authenticates one node's membership packets. The host provides it if the cluster has keys, and only the
+/// membership loop calls it. An implementation must never use the same key and nonce twice, and must never accept the same packet twice.
 /// </summary>
 public interface IPacketSeal
 {
-    /// <summary>Bytes by which a sealed packet is longer than the plain one; always the same.</summary>
+    /// <summary>Gets the fixed number of bytes that encryption adds to a packet.</summary>
     int OverheadBytes { get; }
 
     /// <summary>
-    /// The sealed form of a plain packet: its header (<see cref="PacketHeader"/>) with flag and key id set, in plain but authenticated, and the
-    /// rest encrypted.
+    /// Encrypts a packet. The header (<see cref="PacketHeader"/>) gets the encryption flag and the key ID, and is authenticated but not
+    /// encrypted.
     /// </summary>
     byte[] Seal(ReadOnlySpan<byte> packet);
 
     /// <summary>
-    /// Opens a packet whose header was found right. Null when it is from a holder of the key, for this cluster, and was not opened before;
-    /// <paramref name="body"/> is then what follows the header, valid until the next call. Never throws for what is in the packet.
+    /// Decrypts a packet whose header has been validated. Returns null if the packet comes from a holder of the key, is for this cluster,
+    /// and isn't a replay. <paramref name="body"/> is then the content after the header, and is valid until the next call. Invalid content
+    /// never causes an exception.
     /// </summary>
     RejectReason? Open(ReadOnlySpan<byte> packet, out ReadOnlyMemory<byte> body);
 }

@@ -3,21 +3,26 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>Packs messages and as much news as fits. Whoever is not held Alive here hears that first, so that it can refute (Lifeguard's buddy system).</summary>
+/// <summary>
+/// Builds the outgoing membership packets, and decodes incoming packets. Each packet carries one message, and as many piggybacked member
+/// updates as fit. A receiver that this node doesn't consider alive gets its own record first, so that it can refute it (Lifeguard's buddy
+/// system).
+/// </summary>
 internal sealed class PacketBuilder(Roster roster, SwimOptions options, MembershipSetup setup)
 {
     private readonly SwimCodec _codec = new(setup.ClusterId, setup.Seal, setup.Meta.Versions);
-    // gRPC is not sealed: nodes with keys and such without hear each other there, as while keys are brought in.
+    // Pings over gRPC don't use packet encryption. So nodes with and without keys can still reach each other while keys are being
+    // introduced.
     private readonly SwimCodec _streamCodec = new(setup.ClusterId, null, setup.Meta.Versions);
     private readonly List<byte[]> _rumours = [];
 
-    /// <summary>Packets that went out.</summary>
+    /// <summary>The counts of sent packets.</summary>
     public PacketCounts Sent { get; } = new();
 
-    /// <summary>Packets that came and could be read.</summary>
+    /// <summary>The counts of received valid packets.</summary>
     public PacketCounts Received { get; } = new();
 
-    /// <summary>Reads a packet; see <see cref="SwimCodec.Decode"/>.</summary>
+    /// <summary>Decodes a UDP packet. See <see cref="SwimCodec.Decode"/>.</summary>
     public RejectReason? Open(ReadOnlyMemory<byte> packet, out SwimMessage message, List<RecordView> rumours)
     {
         if (_codec.Decode(packet, out message, rumours) is { } reason) return reason;
@@ -25,34 +30,38 @@ internal sealed class PacketBuilder(Roster roster, SwimOptions options, Membersh
         return null;
     }
 
-    /// <summary>Reads a ping that came over gRPC, or the answer to one.</summary>
+    /// <summary>Decodes a ping or an ack that arrived over gRPC.</summary>
     public RejectReason? OpenStream(ReadOnlyMemory<byte> body, out SwimMessage message, List<RecordView> rumours) =>
         _streamCodec.Decode(body, out message, rumours);
 
-    /// <summary>Sends a message of a probe with news.</summary>
+    /// <summary>Sends a probe message over UDP, with piggybacked updates.</summary>
     /// <param name="to">The receiver.</param>
-    /// <param name="kind">Which message.</param>
-    /// <param name="seq">The probe, by the receiver's or the own count.</param>
-    /// <param name="target">Who is probed.</param>
-    /// <param name="withOwn">The own record goes first.</param>
-    /// <param name="tellIt">What is believed of the receiver goes with it even if it is held Alive: it seems to know less of itself.</param>
-    /// <param name="outbox">Takes the packet.</param>
+    /// <param name="kind">The kind of message.</param>
+    /// <param name="seq">The sequence number of the probe, as assigned by the node that started it.</param>
+    /// <param name="target">The member that is being probed.</param>
+    /// <param name="withOwn">True to put this node's own record first.</param>
+    /// <param name="tellIt">
+    /// True to include the receiver's record even if it is considered alive, because the receiver's own copy seems outdated.
+    /// </param>
+    /// <param name="outbox">Receives the packet.</param>
     public void Send(MemberRecord to, SwimMessageKind kind, ulong seq, NodeId target, bool withOwn, bool tellIt, Outbox outbox)
     {
-        // Who answers for itself says where it stands: that round trip, and no other, is the way between the two.
+        // Only a target's own ack carries its coordinate, because only that round trip measures the distance between the two nodes.
         var coordinate = kind == SwimMessageKind.Ack && target == roster.Own.Record.Id && options.TellsCoordinates ? roster.Distances.Encoded : default;
         Pack(to, withOwn, tellIt || IsBuddy(to), coordinate.IsEmpty ? 0 : SwimCodec.CoordinateFieldBytes);
         Post(to, MessageOf(kind, seq, target) with { Coordinate = coordinate }, outbox);
     }
 
-    /// <summary>A message of a probe with news, to go over gRPC; see <see cref="Send"/>.</summary>
+    /// <summary>
+    /// Returns a probe message with piggybacked updates, to be sent over gRPC. For the parameters, see <see cref="Send"/>.
+    /// </summary>
     public byte[] OfStream(MemberRecord to, SwimMessageKind kind, ulong seq, NodeId target, bool withOwn, bool tellIt)
     {
         Pack(to, withOwn, tellIt || to.State != MemberState.Alive);
         return _streamCodec.Encode(MessageOf(kind, seq, target), _rumours, roster.Versions.For(to.Meta.Versions));
     }
 
-    /// <summary>Sends one round of news to a peer, in as many packets as it needs and is allowed.</summary>
+    /// <summary>Sends one round of pending updates to a peer, in up to <c>GossipPacketsMax</c> packets.</summary>
     public void Gossip(MemberRecord to, Outbox outbox)
     {
         var untold = roster.News.Share;
@@ -64,7 +73,7 @@ internal sealed class PacketBuilder(Roster roster, SwimOptions options, Membersh
         }
     }
 
-    /// <summary>Tells a peer the own record, before all else.</summary>
+    /// <summary>Sends a peer this node's own record ahead of all other updates, to announce a shutdown or departure.</summary>
     public void Farewell(MemberRecord to, Outbox outbox) =>
         Send(to, SwimMessageKind.Gossip, 0, NodeId.None, withOwn: true, tellIt: false, outbox);
 

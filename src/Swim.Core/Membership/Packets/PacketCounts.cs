@@ -1,18 +1,21 @@
 namespace Swim.Core.Membership;
 
-/// <summary>What went out or came in of one kind of message.</summary>
-/// <param name="Kind">Which.</param>
-/// <param name="Packets">How many packets.</param>
-/// <param name="Bytes">Their bytes, seals included.</param>
+/// <summary>The amount of membership traffic for one kind of message, in one direction.</summary>
+/// <param name="Kind">The kind of message.</param>
+/// <param name="Packets">The number of packets.</param>
+/// <param name="Bytes">The total size of the packets, including the overhead of encryption.</param>
 public sealed record PacketCount(SwimMessageKind Kind, long Packets, long Bytes);
 
-/// <summary>Counts packets by the kind of their message: those that could be read. Owned by one loop.</summary>
+/// <summary>
+/// Counts sent or received membership packets by the kind of their message, for metrics. Packets that can't be decoded aren't included. An
+/// instance must be used by one thread only.
+/// </summary>
 public sealed class PacketCounts
 {
     private readonly long[] _packets = new long[Enum.GetValues<SwimMessageKind>().Length];
     private readonly long[] _bytes = new long[Enum.GetValues<SwimMessageKind>().Length];
 
-    /// <summary>An independent copy, in the order of <see cref="SwimMessageKind"/>.</summary>
+    /// <summary>Returns a copy of the counts, in the order of <see cref="SwimMessageKind"/>.</summary>
     public IReadOnlyList<PacketCount> Snapshot() => [.. Enum.GetValues<SwimMessageKind>().Select(kind => new PacketCount(kind, _packets[(int)kind], _bytes[(int)kind]))];
 
     internal void Count(SwimMessageKind kind, int bytes)

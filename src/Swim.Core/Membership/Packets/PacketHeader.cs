@@ -3,37 +3,38 @@ using System.Buffers.Binary;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// What every packet and push-pull body begins with: magic (2 bytes), version, flags, key id (1 byte each), cluster id (8 bytes, big
-/// endian). Flags and key id are 0 in plain ones. Magic, version and cluster id stand where they do in every version.
+/// Defines the header of every membership packet and push-pull message: a magic number (2 bytes), the version, flags and a key ID (1 byte
+/// each), and the cluster ID (8 bytes, big endian). The flags and the key ID are 0 if the packet isn't encrypted. The magic number, the
+/// version and the cluster ID have the same offsets in every version.
 /// </summary>
 public static class PacketHeader
 {
-    /// <summary>Bytes of the header.</summary>
+    /// <summary>The size of the header, in bytes.</summary>
     public const int Length = 13;
 
-    /// <summary>The longest packet: fits into an Ethernet frame with room for the headers of tunnels.</summary>
+    /// <summary>The maximum size of a packet. It fits in an Ethernet frame, with space left for tunnel headers.</summary>
     public const int PacketBytesMax = 1400;
 
-    /// <summary>Where the flags stand.</summary>
+    /// <summary>The offset of the flags.</summary>
     public const int FlagsAt = 3;
 
-    /// <summary>Where the id of the sealing key stands.</summary>
+    /// <summary>The offset of the encryption key's ID.</summary>
     public const int KeyIdAt = 4;
 
-    /// <summary>The flag of what is sealed (<see cref="IPacketSeal"/>).</summary>
+    /// <summary>The flag that marks an encrypted packet (<see cref="IPacketSeal"/>).</summary>
     public const byte SealedFlag = 1;
 
     private const ushort Magic = 0x5357;
     private const int VersionAt = 2;
     private const int ClusterAt = 5;
 
-    // Never the version of a message: what follows the header is the range that its sender speaks.
+    // No real message has this version. It marks a response that contains only the range of versions that its sender supports.
     private const byte VersionsOnly = 0;
 
-    /// <summary>The version in which a packet or body is written whose header was found right.</summary>
+    /// <summary>Returns the version of a message whose header has been validated.</summary>
     internal static byte VersionOf(ReadOnlySpan<byte> packet) => packet[VersionAt];
 
-    /// <summary>What is answered to a push-pull of a version that this node does not speak; every version can read it.</summary>
+    /// <summary>Creates the response to a push-pull in an unsupported version. Every version can read this response.</summary>
     internal static byte[] VersionsAnswer(PacketVersions versions, ulong clusterId)
     {
         var answer = new byte[Length + 2];
@@ -42,7 +43,7 @@ public static class PacketHeader
         return answer;
     }
 
-    /// <summary>Reads <see cref="VersionsAnswer"/>; null for anything else.</summary>
+    /// <summary>Decodes the output of <see cref="VersionsAnswer"/>, or returns null for any other message.</summary>
     internal static PacketVersions? VersionsIn(ReadOnlySpan<byte> answer, ulong clusterId)
     {
         if (answer.Length != Length + 2 || !answer.StartsWith(VersionsAnswer(default, clusterId).AsSpan(0, Length))) return null;
@@ -59,7 +60,10 @@ public static class PacketHeader
         BinaryPrimitives.WriteUInt64BigEndian(header[ClusterAt..], clusterId);
     }
 
-    /// <summary>Null when <paramref name="packet"/> is one of this cluster and of a form this node reads: only sealed ones, or only plain ones.</summary>
+    /// <summary>
+    /// Returns the reason to reject <paramref name="packet"/>, or null if it is for this cluster and in a supported format. A node accepts
+    /// either only encrypted or only unencrypted packets.
+    /// </summary>
     internal static RejectReason? Check(ReadOnlySpan<byte> packet, PacketVersions versions, ulong clusterId, int bytesMax, bool isSealed = false) => packet switch
     {
         { Length: < Length } => RejectReason.TooShort,

@@ -4,27 +4,38 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>One half of a push-pull. Sent to compare fingerprints first; records follow only where they differ.</summary>
-/// <param name="From">The sender.</param>
-/// <param name="Instance">Random per process: tells an own message that came back from one of another process with the same id.</param>
-/// <param name="Round">1: compare, and answer with your records if we differ. 2: here is what you lacked.</param>
-/// <param name="Fingerprint">Of the sender's table, after it took in what it was sent.</param>
+/// <summary>
+/// The fixed fields of a push-pull request or response, with which two nodes synchronize their member tables (see <c>PushPullExchange</c>).
+/// </summary>
+/// <param name="From">The sender's ID.</param>
+/// <param name="Instance">
+/// A random value for each process. It distinguishes a node's own message, which a seed name can route back to it, from that of another
+/// process with the same ID.
+/// </param>
+/// <param name="Round">
+/// 1 asks the receiver to compare the tables, and to return its records if they differ. 2 delivers the records that the receiver was
+/// missing.
+/// </param>
+/// <param name="Fingerprint">The fingerprint of the sender's table, after it has merged any records that it received.</param>
 internal readonly record struct PushPullHead(NodeId From, ulong Instance, byte Round, ulong Fingerprint)
 {
-    /// <summary>Stands for the instance in an answer to another member, while the sender does not serve yet.</summary>
+    /// <summary>The value of <c>Instance</c> in a response to another member while the sender isn't ready to serve.</summary>
     public const ulong NotReady = 0;
 
     /// <summary>
-    /// Called with round 1: the sums of the sender's groups (<see cref="TableGroups"/>), nothing to be told everything. In the answer: which groups
-    /// it is about, nothing for all.
+    /// In a request of round 1, the sums of the sender's groups (<see cref="TableGroups"/>), or empty to request all records. In the
+    /// response, a bitmap of the groups that it covers, or empty for all groups.
     /// </summary>
     public ReadOnlyMemory<byte> Groups { get; init; }
 }
 
-/// <summary>Push-pull bodies: the header of packets, then [from, instance, round, fingerprint, [own record, record…], groups].</summary>
+/// <summary>
+/// Encodes and decodes push-pull messages. Each consists of the packet header, followed by the MessagePack array <c>[from, instance, round,
+/// fingerprint, [own record, record, …], groups]</c>.
+/// </summary>
 internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersions? versions = null)
 {
-    /// <summary>The longest body: what a gRPC message may hold by default.</summary>
+    /// <summary>The maximum size of a message, which is gRPC's default limit.</summary>
     public const int BodyBytesMax = 4 * 1024 * 1024;
 
     private const int Fields = 6;
@@ -50,7 +61,10 @@ internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersi
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads a body whole before anything of it is used. Null when it was read; <paramref name="records"/> then points into it.</summary>
+    /// <summary>
+    /// Decodes a whole message before any of it is used. Returns null on success, and <paramref name="records"/> then refers to the
+    /// message's buffer.
+    /// </summary>
     public RejectReason? Decode(ReadOnlyMemory<byte> body, out PushPullHead head, List<RecordView> records)
     {
         head = default;

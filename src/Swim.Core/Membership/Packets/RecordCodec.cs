@@ -5,22 +5,31 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <summary>A member record as it lies in a message; its metadata is decoded only if the record is news. Valid as long as the message's buffer.</summary>
+/// <summary>
+/// A member record within a received message. Its metadata stays encoded, because it is needed only if the record is new. The view is valid
+/// only as long as the message's buffer is.
+/// </summary>
 internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnlyMemory<byte> Meta)
 {
-    /// <summary>Of a suspect: who found it silent, as far as the rumour names them. They are no part of the member's record, on which all agree.</summary>
+    /// <summary>
+    /// For a suspect, the nodes that have found it unresponsive, as far as the update lists them. They aren't part of the member's record,
+    /// on which all nodes agree.
+    /// </summary>
     public ReadOnlyMemory<NodeId> Reporters { get; init; }
 }
 
-/// <summary>
-/// The bytes of a member record: [id, epoch, incarnation, state, metadata], in a rumour of a suspect also [reporter, …] as a sixth field, where the metadata is a byte string holding
-/// [name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining, leaving, stateSince, tags, weight, versions, level, centreShare,
-/// ephemeral, …]; the last ten may be missing. A reader tells on metadata fields it does not know. The byte string
-/// keeps a stranger's nesting out of the reader's stack. Empty in a rumour: what the reader knows of the member at that epoch and incarnation.
-/// </summary>
+/// <summary>Encodes and decodes member records for membership packets, push-pull messages and the saved member list.</summary>
+/// <remarks>
+/// A record is the MessagePack array <c>[id, epoch, incarnation, state, metadata]</c>. An update about a suspect can have <c>[reporter,
+/// …]</c> as a sixth field.
+/// <para>The metadata is a byte string that contains <c>[name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining,
+/// leaving, stateSince, tags, weight, versions, level, centreShare, ephemeral, …]</c>. The last ten of these may be missing, and a reader
+/// forwards further fields that it doesn't know. Wrapping the array in a byte string keeps untrusted nesting off the reader's stack. In a
+/// gossiped update, empty metadata stands for what the reader already knows for that epoch and incarnation.</para>
+/// </remarks>
 internal static class RecordCodec
 {
-    /// <summary>As many reporters a rumour may name.</summary>
+    /// <summary>The maximum number of reporters in one update.</summary>
     public const int ReportersMax = 8;
 
     private const int RecordFields = 5;
@@ -36,7 +45,10 @@ internal static class RecordCodec
     private const int MetaFieldsToCentreShare = 16;
     private const int MetaFields = 17;
 
-    /// <summary>The bytes of a record; its metadata are the last of them, from <paramref name="metaAt"/> on. <see cref="MemberRecord.Bytes"/> keeps them.</summary>
+    /// <summary>
+    /// Encodes a record. Its metadata takes up the end of the result, from <paramref name="metaAt"/> on. <see cref="MemberRecord.Bytes"/>
+    /// caches the result.
+    /// </summary>
     public static byte[] Encode(MemberRecord record, out int metaAt)
     {
         var buffer = new ArrayBufferWriter<byte>(128);
@@ -53,12 +65,13 @@ internal static class RecordCodec
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>The bytes of a rumour that names who accuses; those of the record alone where nobody does.</summary>
+    /// <summary>Encodes an update with the nodes that suspect the member. Without reporters, the result is the plain record.</summary>
     public static byte[] Encode(MemberRecord record, ReadOnlySpan<NodeId> reporters) =>
         reporters.IsEmpty ? record.Bytes : Encode(record, reporters, record.MetaBytes);
 
     /// <summary>
-    /// The bytes of a rumour about a member that is known: what it said of itself at that epoch and incarnation is left out, and most of the bytes with it.
+    /// Encodes an update without the metadata, which is most of its size. The receiver must already know the member's epoch and
+    /// incarnation.
     /// </summary>
     public static byte[] EncodeShort(MemberRecord record, ReadOnlySpan<NodeId> reporters) => Encode(record, reporters, []);
 
@@ -106,7 +119,7 @@ internal static class RecordCodec
         return buffer.WrittenSpan.ToArray();
     }
 
-    // Said only as far as something is so: the bytes of a node of which nothing special is to be said are those of the version before.
+    // Trailing fields with default values are left out, so a node that uses no newer feature has the same encoding as in earlier releases.
     private static int FieldsOf(MemberMeta meta) =>
         meta.IsEphemeral || meta.Later.Count > 0 ? MetaFields
         : meta.CentreShare > 0 ? MetaFieldsToCentreShare
@@ -119,7 +132,9 @@ internal static class RecordCodec
         : meta.IsDraining ? MetaFieldsToDraining
         : MetaFieldsToCapabilities;
 
-    /// <summary>Reads one record without its metadata. Throws what <see cref="Malformed.Covers"/> names.</summary>
+    /// <summary>
+    /// Reads one record without decoding its metadata. Invalid input throws an exception that <see cref="Malformed.Covers"/> recognizes.
+    /// </summary>
     public static RecordView Read(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
@@ -141,7 +156,7 @@ internal static class RecordCodec
         return reporters;
     }
 
-    /// <summary>Decodes metadata; false when it is malformed or out of its bounds.</summary>
+    /// <summary>Decodes metadata. Returns false if it is malformed or invalid.</summary>
     public static bool TryDecodeMeta(ReadOnlyMemory<byte> bytes, out MemberMeta meta)
     {
         meta = null!;

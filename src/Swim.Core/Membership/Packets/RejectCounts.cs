@@ -1,90 +1,99 @@
 namespace Swim.Core.Membership;
 
-/// <summary>Why something received was dropped.</summary>
+/// <summary>Specifies why the membership protocol dropped a packet, a request or a part of one.</summary>
 public enum RejectReason : byte
 {
-    /// <summary>Shorter than a header.</summary>
+    /// <summary>The message is shorter than a header.</summary>
     TooShort,
 
-    /// <summary>Longer than a packet or a push-pull body may be.</summary>
+    /// <summary>The message exceeds the maximum size of a packet or a push-pull message.</summary>
     TooLarge,
 
-    /// <summary>Does not begin as our messages do.</summary>
+    /// <summary>The message doesn't start with Swim's magic number.</summary>
     NotOurs,
 
-    /// <summary>A flag this node does not know.</summary>
+    /// <summary>The header has flags that this node doesn't know.</summary>
     UnknownFormat,
 
-    /// <summary>Of another cluster.</summary>
+    /// <summary>The message belongs to another cluster.</summary>
     ForeignCluster,
 
-    /// <summary>The body is not what its kind demands; nothing of it was used.</summary>
+    /// <summary>The body is invalid for its kind of message. None of it was used.</summary>
     Malformed,
 
-    /// <summary>A record with metadata out of bounds; only that record was dropped.</summary>
+    /// <summary>A record has invalid metadata. Only that record was dropped.</summary>
     BadMeta,
 
-    /// <summary>A record whose epoch or incarnation lies absurdly far ahead; only that record was dropped.</summary>
+    /// <summary>A record's epoch or incarnation is implausibly far ahead. Only that record was dropped.</summary>
     AbsurdJump,
 
-    /// <summary>A ping meant for another member: the sender holds an address that is ours now.</summary>
+    /// <summary>The ping was meant for another member, whose former address this node now has.</summary>
     WrongTarget,
 
-    /// <summary>An ack or nack nobody waits for: late, doubled or forged.</summary>
+    /// <summary>The ack or nack matches no outstanding ping. It is late, duplicated or forged.</summary>
     Unmatched,
 
-    /// <summary>Our own words came back, for instance from a seed that is this node.</summary>
+    /// <summary>The message came from this node itself, for example through a seed that resolves to this node.</summary>
     FromSelf,
 
-    /// <summary>A request for which the sender's address is not known.</summary>
+    /// <summary>The sender of a request is unknown, so there is no address for the response.</summary>
     UnknownSender,
 
-    /// <summary>A record of a new member while the table is full.</summary>
+    /// <summary>The record is of a new member, and the member table is full.</summary>
     TableFull,
 
-    /// <summary>A request to probe for others while too many probes are under way.</summary>
+    /// <summary>An indirect probe was requested while too many probes are in progress.</summary>
     Overload,
 
-    /// <summary>A request to a node that has stopped or left.</summary>
+    /// <summary>The request arrived after this node had stopped or left.</summary>
     Stopped,
 
-    /// <summary>Sealed, and this node has no keys.</summary>
+    /// <summary>The packet is encrypted, but this node has no keys.</summary>
     Sealed,
 
-    /// <summary>In plain, and this node has keys.</summary>
+    /// <summary>The packet isn't encrypted, but this node has keys.</summary>
     Plain,
 
-    /// <summary>Sealed with a key that this node does not have.</summary>
+    /// <summary>The packet is encrypted with a key that this node doesn't have.</summary>
     UnknownKey,
 
-    /// <summary>Not sealed by a holder of the key for a cluster of this name, or changed on the way.</summary>
+    /// <summary>
+    /// The packet failed authentication. It was modified in transit, or wasn't encrypted by a holder of the key for a cluster of this name.
+    /// </summary>
     Forged,
 
-    /// <summary>Came before, or is of an earlier life of its sender, or so much older than its sender's latest that this cannot be told.</summary>
+    /// <summary>The packet was received before, comes from an earlier epoch of its sender, or is too old to rule out a replay.</summary>
     Replayed,
 
-    /// <summary>A coordinate of a form this node does not know or far out of range; only that was dropped, the ack around it counts.</summary>
+    /// <summary>
+    /// An ack's coordinate has an unknown format or is out of range. Only the coordinate was dropped, and the ack still counts.
+    /// </summary>
     BadCoordinate,
 
-    /// <summary>Of a version of the protocol that this node does not speak, or an answer that says so of the own ones.</summary>
+    /// <summary>
+    /// The message has a protocol version that this node doesn't support, or it reports that the peer supports none of this node's
+    /// versions.
+    /// </summary>
     OtherVersion,
 }
 
-/// <summary>Counts what was dropped, by reason. Owned by one loop.</summary>
+/// <summary>
+/// Counts the inputs that the membership protocol has dropped, by reason, for metrics. An instance must be used by one thread only.
+/// </summary>
 public sealed class RejectCounts
 {
     private readonly long[] _counts = new long[Enum.GetValues<RejectReason>().Length];
 
-    /// <summary>How often something was dropped for <paramref name="reason"/>.</summary>
+    /// <summary>Gets the number of inputs that were dropped for <paramref name="reason"/>.</summary>
     public long this[RejectReason reason] => _counts[(int)reason];
 
-    /// <summary>How much was dropped in all.</summary>
+    /// <summary>Gets the total number of dropped inputs.</summary>
     public long Total => _counts.Sum();
 
-    /// <summary>An independent copy, in the order of <see cref="RejectReason"/>.</summary>
+    /// <summary>Returns a copy of the counts, in the order of <see cref="RejectReason"/>.</summary>
     public IReadOnlyList<KeyValuePair<RejectReason, long>> Snapshot() =>
         [.. _counts.Select((count, reason) => KeyValuePair.Create((RejectReason)reason, count))];
 
-    /// <summary>Counts one; returns the new count.</summary>
+    /// <summary>Counts one dropped input, and returns the new count for its reason.</summary>
     internal long Count(RejectReason reason) => ++_counts[(int)reason];
 }

@@ -5,27 +5,30 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Packets: the header, then [kind, from, seq, target, fingerprint, ring, [record…]], in acks the sender's coordinate after that, sealed where the host gave a seal. One per core; its buffers
-/// are reused.
+/// Encodes and decodes membership packets. A packet is the header, followed by the MessagePack array <c>[kind, from, seq, target,
+/// fingerprint, ring, [record, …]]</c>. An ack can have the sender's coordinate as an eighth field. Packets are encrypted if the host has
+/// provided an <c>IPacketSeal</c>. An instance reuses its buffer, so it must be used by one thread only.
 /// </summary>
 internal sealed class SwimCodec(ulong clusterId, IPacketSeal? seal = null, PacketVersions? versions = null)
 {
-    /// <summary>The longest packet, sealed or not.</summary>
+    /// <summary>The maximum size of a packet, including any encryption overhead.</summary>
     public const int PacketBytesMax = PacketHeader.PacketBytesMax;
 
-    /// <summary>What a coordinate takes of a packet beside its records.</summary>
+    /// <summary>The space that a coordinate takes in a packet.</summary>
     public const int CoordinateFieldBytes = 2 + Coordinate.EncodedBytes;
 
     private const int Fields = 7;
     private const int FixedBytesMax = 1 + 1 + 4 * 9 + 5 + 3;
-    // Room for a later form: this node drops one, and takes the ack.
+    // This leaves space for a future coordinate format. This node would drop such a coordinate, but still accept the ack.
     private const int CoordinateBytesMax = 64;
 
     private readonly ArrayBufferWriter<byte> _buffer = new(PacketBytesMax);
     private readonly PacketVersions _versions = versions ?? PacketVersions.Spoken;
     private readonly int _plainBytesMax = PacketBytesMax - (seal?.OverheadBytes ?? 0);
 
-    /// <summary>What the records of one packet may take: the rest is the header, the fixed fields at their longest and the seal.</summary>
+    /// <summary>
+    /// The space for member records in one packet, after the header, the largest possible fixed fields and the encryption overhead.
+    /// </summary>
     public int RumourBytesMax => _plainBytesMax - PacketHeader.Length - FixedBytesMax;
 
     public byte[] Encode(in SwimMessage message, List<byte[]> rumours, byte version = PacketVersions.First)
@@ -49,7 +52,10 @@ internal sealed class SwimCodec(ulong clusterId, IPacketSeal? seal = null, Packe
         return seal is null ? _buffer.WrittenSpan.ToArray() : seal.Seal(_buffer.WrittenSpan);
     }
 
-    /// <summary>Reads a packet whole before anything of it is used. Null when it was read; <paramref name="rumours"/> then points into it.</summary>
+    /// <summary>
+    /// Decodes a whole packet before any of it is used. Returns null on success, and <paramref name="rumours"/> then refers to the packet's
+    /// buffer.
+    /// </summary>
     public RejectReason? Decode(ReadOnlyMemory<byte> packet, out SwimMessage message, List<RecordView> rumours)
     {
         message = default;
@@ -78,7 +84,7 @@ internal sealed class SwimCodec(ulong clusterId, IPacketSeal? seal = null, Packe
         }
     }
 
-    /// <summary>Reads a list of records to the end; memory grows with what is there, not with what is declared.</summary>
+    /// <summary>Reads a list of records. Memory use depends on the records that are actually present, not on the declared count.</summary>
     public static void ReadRecords(ref MessagePackReader reader, List<RecordView> records, int countMax)
     {
         var count = reader.ReadArrayHeader();

@@ -3,19 +3,28 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Gives each bucket members, none more buckets than its bound: deferred acceptance (Gale, Shapley 1962, with quotas on both sides). Buckets ask whom they like best; a
-/// member above its bound refuses those it ranks last, and they ask the next. The outcome does not depend on the order of asking, and a
-/// change of one member changes little, since ranks stay. Buckets that end up short are completed by <see cref="Rearrangement"/>.
+/// Assigns members to buckets so that no member gets more buckets than its bound. <c>BoundedLoadPlacement</c> uses it to choose the owners
+/// of each bucket, and then again to choose the first owner.
 /// </summary>
+/// <remarks>
+/// The algorithm is deferred acceptance (Gale, Shapley 1962) with quotas on both sides. Each bucket proposes to the members that it
+/// prefers. A member that is above its bound rejects the buckets that it ranks last, and those buckets propose to their next choice. The
+/// result doesn't depend on the order of the proposals. Ranks are stable, so adding or removing one member moves few buckets. Buckets that
+/// still have too few members are completed by <see cref="Rearrangement"/>.
+/// </remarks>
 internal sealed class BoundedMatching
 {
     private readonly IBucketPreference _wish;
     private readonly Func<int, int, ulong> _rank;
     private readonly int[] _bounds;
     private readonly int _perBucket;
+
+    // This array has one row of `_perBucket` member indexes for each bucket. `_chosenCounts` says how much of each row is filled.
     private readonly int[] _chosen;
     private readonly int[] _counts = new int[Buckets.Count];
     private readonly List<int>?[] _refused = new List<int>?[Buckets.Count];
+
+    // Each queue holds the buckets that one member has accepted so far, with the least wanted bucket first.
     private readonly PriorityQueue<int, ulong>[] _held;
     private readonly Queue<int> _crowded = new();
 
@@ -27,8 +36,9 @@ internal sealed class BoundedMatching
     }
 
     /// <summary>
-    /// The members of each bucket, <paramref name="perBucket"/> of them, in the order of the wish. <paramref name="rank"/> of (node, bucket): members
-    /// keep the lowest. A bound is exceeded only where nothing else completes a bucket.
+    /// Returns the member indexes of all buckets, in rows of <paramref name="perBucket"/>, each row in the bucket's order of preference.
+    /// <paramref name="rank"/> maps a member and a bucket to a rank, and a member keeps the buckets with the lowest ranks. A bound is
+    /// exceeded only if a bucket can't be completed otherwise.
     /// </summary>
     public static int[] Run(IBucketPreference wish, int perBucket, int[] bounds, Func<int, int, ulong> rank)
     {
@@ -53,7 +63,8 @@ internal sealed class BoundedMatching
 
     private void Take(int node, int bucket)
     {
-        // The bucket in the low bits: no two of a member's buckets have one rank. Inverted, since the queue gives the least first.
+        // The bucket number in the low bits makes each rank unique. The rank is inverted, because the queue must return the highest rank
+        // first.
         _held[node].Enqueue(bucket, ~((_rank(node, bucket) & ~(ulong)(Buckets.Count - 1)) | (uint)bucket));
         if (_held[node].Count == _bounds[node] + 1) _crowded.Enqueue(node);
     }

@@ -3,16 +3,19 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Places the home owners of all buckets within the bounds of load (after Mirrokni, Thorup, Zadimoghaddam 2018, with other rules of overflow): first the sets of owners, then
-/// which of them is first, so that planning is spread as evenly as the copies.
+/// Chooses the home owners of all buckets for <c>BucketMap</c>, using consistent hashing with bounded loads (after Mirrokni, Thorup,
+/// Zadimoghaddam 2018, with different overflow rules). It first chooses each bucket's set of owners and then the first owner of each set,
+/// so that planning is spread as evenly as storage.
 /// </summary>
 internal static class BoundedOwners
 {
-    // Under another seed than the tokens: what a member prefers to keep has nothing to do with where it stands.
+    // These seeds differ from the seed of the tokens, so that a member's ranking of buckets is independent of its position on the ring.
     private const ulong KeepSeed = 0x4B65_6570;
     private const ulong LeadSeed = 0x4C65_6164;
 
-    /// <summary>The owners of each bucket as indexes of members, first owner first, in one row after the other.</summary>
+    /// <summary>
+    /// Returns the owners of all buckets as indexes into <c>members</c>, with one row for each bucket and the first owner first.
+    /// </summary>
     public static int[] Place(ulong clusterId, HashRing ring, Zones zones, RingMember[] members, int perBucket, FairShares shares)
     {
         if (perBucket == 0) return [];
@@ -22,7 +25,8 @@ internal static class BoundedOwners
         return owners;
     }
 
-    // Nobody leads more than it holds; what members of little load cannot lead is the others'.
+    // A member can't be the first owner of more buckets than it stores. Whatever a lightly loaded member can't take is shared among the
+    // other members.
     private static int[] LeadBounds(int[] owners, RingMember[] members)
     {
         var loads = new long[members.Length];
@@ -35,7 +39,7 @@ internal static class BoundedOwners
 
     private static Func<int, int, ulong> RankOf(RingMember[] members, ulong seed) => (node, bucket) => StableHash.Of(members[node].Id.Value, (ulong)bucket, seed);
 
-    // The others keep their order: who follows a first owner that is down is the next of the walk.
+    // The remaining owners keep their ring order, which decides who takes over when the first owner is down.
     private static void MoveToFront(Span<int> owners, int first)
     {
         var place = owners.IndexOf(first);

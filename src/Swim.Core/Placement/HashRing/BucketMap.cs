@@ -3,14 +3,16 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Who owns each bucket: an immutable snapshot of the ring. Equal inputs give equal maps on every machine, in whatever order the
-/// members come. Home owners are the first R distinct nodes from the bucket's place on the ring, spread over zones,
-/// but none holds more than 1.10 of its share (<see cref="FairShares"/>). A dead member keeps its place, so a crash moves no data. Safe to
-/// read from several threads.
+/// An immutable snapshot of the hash ring that maps each bucket to its home owners. Equal inputs produce equal maps on every machine,
+/// regardless of the order of the members. The map can be read from several threads.
 /// </summary>
+/// <remarks>
+/// With R replicas, the home owners are the first R distinct nodes after the bucket's position on the ring, spread over zones, except that
+/// no node gets more than 1.10 times its share (<see cref="FairShares"/>). A dead member stays on the ring, so a crash moves no data.
+/// </remarks>
 public sealed class BucketMap
 {
-    // Part of the fingerprint: to be raised when the same inputs would be placed otherwise.
+    // This version is part of the fingerprint. Raise it whenever the same inputs would produce different owners.
     private const ulong PlacementVersion = 2;
 
     private readonly HashRing _ring;
@@ -22,23 +24,30 @@ public sealed class BucketMap
     private BucketMap(HashRing ring, RingMember[] members, FairShares shares, NodeId[] homeOwners, int replicas, ulong fingerprint) =>
         (_ring, _members, _shares, _homeOwners, Replicas, Fingerprint) = (ring, members, shares, homeOwners, replicas, fingerprint);
 
-    /// <summary>The members in the order of their ids.</summary>
+    /// <summary>Gets the members on the ring, ordered by ID.</summary>
     public ReadOnlySpan<RingMember> Members => _members;
 
-    /// <summary>The member that is the first owner of a share of all buckets, whatever the bounds; null where all are equal.</summary>
+    /// <summary>
+    /// Gets the central scheduler, which is the first owner of a fixed share of all buckets regardless of the load bounds. Null if there is
+    /// none.
+    /// </summary>
     public RingMember? Centre { get; private init; }
 
-    /// <summary>How many home owners each bucket has: R, or the number of members where that is less.</summary>
+    /// <summary>
+    /// Gets the number of home owners of each bucket: the configured replica count, or the number of members if that is less.
+    /// </summary>
     public int Replicas { get; }
 
     /// <summary>
-    /// Names this placement: equal on two nodes if and only if (but for 64-bit chance) they agree on every owner's inputs, <see cref="RingMember.FingerprintOf"/> among them.
+    /// Gets a hash of all inputs of this map, including <see cref="RingMember.FingerprintOf"/>. Barring a 64-bit collision, two nodes have
+    /// the same fingerprint if and only if they built their maps from the same inputs.
     /// </summary>
     public ulong Fingerprint { get; }
 
     /// <summary>
-    /// Builds the map. <paramref name="clusterId"/> seeds the tokens; <paramref name="members"/> are all that have neither left nor
-    /// been removed, each once; <paramref name="replicas"/> is R, at least 1, where more than there are members means all.
+    /// Builds the map. <paramref name="clusterId"/> seeds the tokens. <paramref name="members"/> must list each member that has neither
+    /// left nor been removed exactly once. <paramref name="replicas"/> must be at least 1, and a value above the number of members makes
+    /// every member an owner.
     /// </summary>
     public static BucketMap Build(ulong clusterId, IEnumerable<RingMember> members, int replicas)
     {
@@ -59,20 +68,31 @@ public sealed class BucketMap
         };
     }
 
-    /// <summary>The home owners of <paramref name="bucket"/>, first owner first; empty only where there are no members.</summary>
+    /// <summary>
+    /// Returns the home owners of <paramref name="bucket"/>, first owner first. The result is empty only if there are no members.
+    /// </summary>
     public ReadOnlySpan<NodeId> HomeOwners(int bucket) => _homeOwners.AsSpan(bucket * Replicas, Replicas);
 
-    /// <summary>True when <paramref name="node"/> is a home owner of <paramref name="bucket"/>.</summary>
+    /// <summary>Returns true if <paramref name="node"/> is a home owner of <paramref name="bucket"/>.</summary>
     public bool IsHomeOwner(int bucket, NodeId node) => HomeOwners(bucket).Contains(node);
 
-    /// <summary>The most buckets that the member at that place of <see cref="Members"/> should hold: 1.10 of what its weight gives it, more where zones ask for it.</summary>
+    /// <summary>
+    /// Returns the maximum number of buckets for the member at this index of <see cref="Members"/>. That is 1.10 times the share that its
+    /// weight gives it, or more if the spread over zones requires it.
+    /// </summary>
     public int BoundOf(int member) => FairShares.BoundOf(_shares.OfNode[member]);
 
-    /// <summary>The same if zones did not matter: ceil(1.10 Q R / N), by weight. Who holds more does so for the sake of the spread over zones.</summary>
+    /// <summary>
+    /// Returns the bound that the member would have if zones were ignored: ceil(1.10 × buckets × replicas / members), adjusted by weight. A
+    /// member exceeds this bound only to spread copies over zones.
+    /// </summary>
     public int EvenBoundOf(int member) =>
         FairShares.BoundOf(FairShares.One * Replicas * _members[member].EffectiveWeight / _members.Sum(static other => (long)other.EffectiveWeight));
 
-    /// <summary>All members in ring order from the bucket's place, each once: who stands in, in that order. Not cached.</summary>
+    /// <summary>
+    /// Returns all members once each, in ring order from the bucket's position. Stand-ins are chosen in this order. The result isn't
+    /// cached.
+    /// </summary>
     public NodeId[] PreferenceList(int bucket)
     {
         var list = new List<NodeId>(_members.Length);
@@ -81,8 +101,8 @@ public sealed class BucketMap
     }
 
     /// <summary>
-    /// Who acts for <paramref name="bucket"/> now, first owner first: the home owners that are not down and, while fewer than
-    /// min(2, <paramref name="liveMembers"/>) are left, the next live nodes of the preference list as stand-ins.
+    /// Returns the current acting owners of <paramref name="bucket"/>, first owner first. They are the home owners that are up. If those
+    /// are fewer than min(2, <paramref name="liveMembers"/>), the next live nodes of the preference list are added as stand-ins.
     /// </summary>
     public NodeId[] ActingOwners(int bucket, Func<NodeId, bool> isDown, int liveMembers)
     {
@@ -103,10 +123,13 @@ public sealed class BucketMap
         return [.. acting];
     }
 
-    /// <summary>The first eligible node on the ring walk from <paramref name="keyHash"/>, or <see cref="NodeId.None"/>. Asks about each node once at most.</summary>
+    /// <summary>
+    /// Returns the first eligible node on the ring from <paramref name="keyHash"/> on, or <see cref="NodeId.None"/>. Each node is tested at
+    /// most once.
+    /// </summary>
     public NodeId Next(ulong keyHash, Func<NodeId, bool> eligible) => Walk(keyHash, eligible);
 
-    // Visits each node once in ring order until stopHere says yes; the node it stopped at, or none.
+    // Visits each node once in ring order, and returns the first node that satisfies `shouldStop`, or `NodeId.None`.
     private NodeId Walk(ulong position, Func<NodeId, bool> stopHere)
     {
         if (_members.Length == 0) return NodeId.None;
@@ -127,7 +150,7 @@ public sealed class BucketMap
     {
         var owners = new NodeId[Buckets.CountOfAll * perBucket];
         for (var i = 0; i < placed.Length; i++) owners[i] = members[placed[i]].Id;
-        // The system bucket stands where the first one does.
+        // The system bucket has the same home owners as bucket 0.
         owners.AsSpan(0, perBucket).CopyTo(owners.AsSpan(Buckets.System * perBucket));
         return owners;
     }

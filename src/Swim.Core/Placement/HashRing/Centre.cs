@@ -2,20 +2,26 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Ring;
 
-/// <summary>Makes one member the first owner of a share of all buckets. Design: docs/internals/state.md.</summary>
+/// <summary>
+/// Adjusts the ring for a central scheduler, the "centre": one member that is made the first owner, and so the planner, of a configured
+/// share of all buckets. See docs/internals/state.md.
+/// </summary>
 public static class Centre
 {
-    /// <summary>The share, in percent, of a centre that plans everything.</summary>
+    /// <summary>The share, in percent, of a centre that plans all buckets.</summary>
     public const int ShareOfAll = 100;
 
-    /// <summary>Puts <paramref name="centre"/> first among the owners of its buckets.</summary>
-    /// <param name="members">All on the ring.</param>
-    /// <param name="centre">Its place among them.</param>
-    /// <param name="owners">Places of members: <paramref name="perBucket"/> for each bucket in turn.</param>
-    /// <param name="perBucket">How many owners a bucket has.</param>
+    /// <summary>Makes <paramref name="centre"/> the first owner of each bucket in its share.</summary>
+    /// <param name="members">All members on the ring.</param>
+    /// <param name="centre">The index of the centre in <c>members</c>.</param>
+    /// <param name="owners">
+    /// The owners as indexes into <c>members</c>, in one row of <paramref name="perBucket"/> for each bucket. The rows are changed in
+    /// place.
+    /// </param>
+    /// <param name="perBucket">The number of owners of each bucket.</param>
     internal static void PutFirst(RingMember[] members, int centre, int[] owners, int perBucket)
     {
-        // From the first bucket on: a larger share keeps all buckets of a smaller one.
+        // The share starts at bucket 0, so a larger share includes all buckets of a smaller share.
         var buckets = Buckets.Count * Math.Min(members[centre].CentreShare, ShareOfAll) / ShareOfAll;
         for (var bucket = 0; bucket < buckets; bucket++)
         {
@@ -26,7 +32,8 @@ public static class Centre
         }
     }
 
-    // Its own, or else one in its zone, so that the copies stay spread over as many zones.
+    // If the centre isn't an owner yet, it replaces an owner in its own zone, so that the copies stay spread over as many zones. Otherwise
+    // it replaces the last owner.
     private static int PlaceToTake(RingMember[] members, int centre, ReadOnlySpan<int> owners)
     {
         if (owners.IndexOf(centre) is >= 0 and var own) return own;

@@ -3,20 +3,24 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// How much of every bucket each member should hold: in proportion to its weight, as far as copies spread over zones allow. In whole numbers, so that
-/// all machines agree. Where zones are too uneven for their weights, members of the lesser zones get more than their weight says.
+/// Computes which fraction of all buckets each member should store. Shares are proportional to the members' weights, as far as spreading
+/// each bucket's copies over zones allows, so members of a small zone can get more than their weight suggests. The arithmetic uses only
+/// integers, so that all machines get the same result.
 /// </summary>
 internal sealed class FairShares
 {
-    /// <summary>A whole bucket.</summary>
+    /// <summary>The fixed-point representation of 1: the share of a member that stores every bucket.</summary>
     public const long One = 1L << 32;
 
     private FairShares(long[] ofNode) => OfNode = ofNode;
 
-    /// <summary>For each member its part of a bucket, on average over buckets: <see cref="One"/> means that it holds every one.</summary>
+    /// <summary>The share of each member, by member index. <see cref="One"/> means that the member stores every bucket.</summary>
     public long[] OfNode { get; }
 
-    /// <summary>The shares of members, of which each bucket has <paramref name="copies"/>, no more than there are members.</summary>
+    /// <summary>
+    /// Computes the shares for <paramref name="copies"/> copies of each bucket, which must not exceed the number of members. The copies are
+    /// divided first among the zones, and then among the members of each zone.
+    /// </summary>
     public static FairShares Of(Zones zones, int[] weights, int copies)
     {
         var weightOf = new int[zones.Count];
@@ -34,19 +38,20 @@ internal sealed class FairShares
         return new FairShares(ofNode);
     }
 
-    /// <summary>The most buckets each member may hold: ceil(1.10 of its share), or all.</summary>
+    /// <summary>Returns the maximum number of buckets for each member.</summary>
     public int[] Bounds() => Array.ConvertAll(OfNode, BoundOf);
 
-    /// <summary>The most buckets for a share: ceil(1.10 of it), and at most all.</summary>
+    /// <summary>Returns the maximum number of buckets for a share: 1.10 times the share, rounded up, and at most all buckets.</summary>
     public static int BoundOf(long share) => (int)Int128.Min(Buckets.Count, (((Int128)share * Buckets.Count * 11) + (One * 10) - 1) / (One * 10));
 
     /// <summary>
-    /// Shares <paramref name="total"/> in proportion to the weights, nobody getting less than its floor or more than its ceiling. The parts may fall
-    /// short of the total by rounding.
+    /// Divides <paramref name="total"/> in proportion to the weights, keeping each part between its floor and its ceiling (water-filling).
+    /// Rounding can make the sum of the parts slightly less than the total.
     /// </summary>
     public static long[] Fill(int[] weights, long[] floors, long[] ceilings, long total)
     {
-        // The greatest level at which the parts do not exceed the total; every part grows with the level.
+        // A part is the level times the weight, so every part grows with the level. Binary search finds the highest level at which the
+        // parts don't exceed the total.
         var (low, high) = (0UL, (ulong)One << 24);
         while (low < high)
         {
@@ -65,7 +70,7 @@ internal sealed class FairShares
         return sum;
     }
 
-    // A level has eight bits behind the point.
+    // The level is a fixed-point number with eight fractional bits.
     private static long PartAt(ulong level, int weight, long floor, long ceiling) =>
         (long)Int128.Clamp(((Int128)level * weight) >> 8, floor, ceiling);
 }

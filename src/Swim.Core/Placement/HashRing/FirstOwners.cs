@@ -1,6 +1,9 @@
 namespace Swim.Core.Ring;
 
-/// <summary>Whom a bucket wants for first owner: the first of its home owners that did not refuse it, and any other of them as well.</summary>
+/// <summary>
+/// Describes a bucket's preference for its first owner, for <c>BoundedMatching</c>. A bucket prefers the first of its home owners that
+/// hasn't rejected it, and accepts any other home owner as well.
+/// </summary>
 internal sealed class FirstOwners(int[] owners, int perBucket) : IBucketPreference
 {
     /// <inheritdoc/>

@@ -3,24 +3,25 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// A consistent-hash ring with virtual nodes (Karger et al. 1997; vnodes as in Dynamo, section 4.2). Immutable. Every node with
-/// the same cluster id and members builds the same ring. A walk goes clockwise from a position and wraps.
+/// An immutable consistent-hash ring with virtual nodes (Karger et al. 1997; Dynamo, section 4.2), on which <c>BucketMap</c> is built. Each
+/// member has many tokens, which are its positions on the ring. Every node with the same cluster ID and members builds the same ring. A
+/// walk proceeds clockwise from a position and wraps around.
 /// </summary>
 internal sealed class HashRing
 {
-    /// <summary>Tokens a member places for each unit of weight.</summary>
+    /// <summary>The number of tokens that a member has for each unit of weight.</summary>
     public const int TokensPerWeight = 128;
 
-    // Parallel arrays in token order: the nodes are indexes into the members in the order of their ids.
+    // These parallel arrays are sorted by token. `_nodes` holds indexes into the list of members, which is ordered by ID.
     private readonly ulong[] _tokens;
     private readonly int[] _nodes;
 
     private HashRing(ulong[] tokens, int[] nodes) => (_tokens, _nodes) = (tokens, nodes);
 
-    /// <summary>How many tokens the ring has.</summary>
+    /// <summary>The number of tokens on the ring.</summary>
     public int Length => _tokens.Length;
 
-    /// <summary>Places the tokens of <paramref name="members"/>, which must be in the order of their ids.</summary>
+    /// <summary>Builds the ring for <paramref name="members"/>, which must be ordered by ID.</summary>
     public static HashRing Build(ulong clusterId, ReadOnlySpan<RingMember> members)
     {
         var length = 0;
@@ -41,7 +42,10 @@ internal sealed class HashRing
         return new HashRing(tokens, nodes);
     }
 
-    /// <summary>Sorts both arrays by token; nodes with equal tokens stand in the order of their ids, whatever the sort did.</summary>
+    /// <summary>
+    /// Sorts both arrays by token. <c>Array.Sort</c> is unstable, so nodes with equal tokens are then ordered by ID to keep the ring
+    /// deterministic.
+    /// </summary>
     internal static void SortByToken(ulong[] tokens, int[] nodes)
     {
         Array.Sort(tokens, nodes);
@@ -54,7 +58,9 @@ internal sealed class HashRing
         }
     }
 
-    /// <summary>The index of the first token at or after <paramref name="position"/>; past the last one it is the first again.</summary>
+    /// <summary>
+    /// Returns the index of the first token at or after <paramref name="position"/>, wrapping around to 0 after the last token.
+    /// </summary>
     public int FirstAt(ulong position)
     {
         var (low, high) = (0, _tokens.Length);
@@ -67,7 +73,10 @@ internal sealed class HashRing
         return low == _tokens.Length ? 0 : low;
     }
 
-    /// <summary>The node of the token <paramref name="steps"/> after index <paramref name="start"/>; both in [0, <see cref="Length"/>).</summary>
+    /// <summary>
+    /// Returns the member index of the token that lies <paramref name="steps"/> after index <paramref name="start"/>. Both arguments must
+    /// be less than <see cref="Length"/>.
+    /// </summary>
     public int NodeAt(int start, int steps)
     {
         var index = start + steps;

@@ -3,13 +3,17 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Whom a bucket wants for home owners: the first distinct nodes of the ring walk that did not refuse it, in rounds. A round takes at most one node of
-/// each zone, so copies are spread as evenly as the zones allow. Used once, while a map is built; keeps its scratch arrays between buckets.
+/// Describes a bucket's preference for its home owners, for <c>BoundedMatching</c>. A bucket prefers the first distinct nodes on the ring
+/// that haven't rejected it. They are chosen in rounds, and each round takes at most one node from each zone, so copies are spread as
+/// evenly as the zones allow. An instance serves one build of the map, and reuses its scratch arrays for all buckets.
 /// </summary>
 internal sealed class HomePlacement(HashRing ring, Zones zones) : IBucketPreference
 {
+    // Each call of `Choose` is a new pass. Marking a node with the pass number avoids clearing this array.
     private readonly int[] _seenInCall = new int[zones.Nodes];
     private readonly int[] _takenOfZone = new int[zones.Count];
+
+    // These nodes were skipped because their zone had already contributed to the round. They go first in the next round.
     private readonly List<int> _passedOver = [];
     private int _call;
 

@@ -1,17 +1,25 @@
 namespace Swim.Core.Ring;
 
-/// <summary>Whom a bucket wants, and who would do as well: what <see cref="BoundedMatching"/> asks.</summary>
+/// <summary>
+/// Tells <see cref="BoundedMatching"/> which members a bucket prefers, and which other members would be acceptable. Members are identified
+/// by their index.
+/// </summary>
 internal interface IBucketPreference
 {
     /// <summary>
-    /// Fills <paramref name="chosen"/> with the members that the bucket likes best but for those that refused it; fewer where there are not enough.
-    /// Who was chosen before and did not refuse is chosen again: one refusal changes one choice.
+    /// Fills <paramref name="chosen"/> with the bucket's preferred members, except those that have rejected it, and returns their number.
+    /// That number is smaller than the span if too few members remain. A member that was chosen before and hasn't rejected the bucket must
+    /// be chosen again, so that one rejection changes only one choice.
     /// </summary>
     int Choose(int bucket, ReadOnlySpan<int> refused, Span<int> chosen);
 
-    /// <summary>True when <paramref name="node"/> may complete a bucket that has <paramref name="chosen"/>.</summary>
+    /// <summary>
+    /// Returns true if <paramref name="node"/> may be added to a bucket whose members so far are <paramref name="chosen"/>.
+    /// </summary>
     bool MayTake(int bucket, ReadOnlySpan<int> chosen, int node);
 
-    /// <summary>True when a bucket that has <paramref name="chosen"/> may give up <paramref name="from"/> for <paramref name="to"/>.</summary>
+    /// <summary>
+    /// Returns true if a bucket whose members are <paramref name="chosen"/> may replace <paramref name="from"/> with <paramref name="to"/>.
+    /// </summary>
     bool MayTrade(int bucket, ReadOnlySpan<int> chosen, int from, int to);
 }

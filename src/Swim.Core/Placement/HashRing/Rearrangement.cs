@@ -3,16 +3,20 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Completes the buckets that a matching left short since every member they may have is at its bound: along a shortest chain of trades from
-/// a member that may take the bucket to one with room (an augmenting path). Where there is none, the least laden of those that may takes it above its bound.
+/// Completes the buckets that <c>BoundedMatching</c> left with too few members, because every eligible member is at its bound. It searches
+/// for a shortest chain of trades (an augmenting path) that leads from an eligible member to a member with spare capacity. If there is no
+/// such chain, the least loaded eligible member takes the bucket and exceeds its bound.
 /// </summary>
 internal sealed class Rearrangement(IBucketPreference wish, int perBucket, int[] bounds, int[] chosen, int[] counts)
 {
     private readonly int[] _loads = new int[bounds.Length];
+
+    // In the search tree, `_parent[node]` is the member that would give `_tradedBucket[node]` to `node`. It is -1 for a member that could
+    // take the incomplete bucket itself, and `int.MinValue` for a member that the search hasn't reached.
     private readonly int[] _parent = new int[bounds.Length];
     private readonly int[] _traded = new int[bounds.Length];
 
-    /// <summary>Completes every bucket, in their order.</summary>
+    /// <summary>Completes every bucket, in ascending order.</summary>
     public void Complete()
     {
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
@@ -36,7 +40,7 @@ internal sealed class Rearrangement(IBucketPreference wish, int perBucket, int[]
         _loads[node]++;
     }
 
-    // Breadth first from those that may take the bucket; the first member found with room.
+    // Searches breadth first from the members that may take the bucket, and returns the first member that has spare capacity.
     private int? FindRoom(int bucket)
     {
         Array.Fill(_parent, int.MinValue);
@@ -74,7 +78,8 @@ internal sealed class Rearrangement(IBucketPreference wish, int perBucket, int[]
         return null;
     }
 
-    // Whom the trades leave with room. A bucket met twice on the chain may not be able to trade again: none then, but a nearer member has room now.
+    // Makes the trades along the path, and returns the member at its start, which now has spare capacity. Returns null if a bucket occurs
+    // twice on the path and can't trade again. A nearer member has spare capacity then, so the caller's next search makes progress.
     private int? TradeBack(int end)
     {
         var node = end;

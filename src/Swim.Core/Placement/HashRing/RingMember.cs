@@ -2,29 +2,39 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Ring;
 
-/// <summary>One member that has a place on the ring: alive, suspect or dead, but neither left nor removed.</summary>
-/// <param name="Id">Its stable identity; tokens are hashed from it, never from an address.</param>
-/// <param name="Zone">The failure domain, compared ordinally; empty is a zone like any other.</param>
-/// <param name="Weight">Its share relative to others. Values outside [1, <see cref="WeightMax"/>] count as the nearer end.</param>
+/// <summary>
+/// Describes a member that is on the hash ring. The member can be alive, suspect or dead, but it has neither left nor been removed.
+/// </summary>
+/// <param name="Id">The member's permanent ID. Its tokens are hashed from this ID, never from an address.</param>
+/// <param name="Zone">The member's failure domain, compared ordinally. The empty string is a zone like any other.</param>
+/// <param name="Weight">
+/// The member's share relative to other members. The value is clamped to the range from 1 to <see cref="WeightMax"/>.
+/// </param>
 public readonly record struct RingMember(NodeId Id, string Zone, int Weight = 1)
 {
-    /// <summary>The largest weight that counts; bounds the ring, because weights come from other nodes.</summary>
+    /// <summary>The maximum effective weight. Weights come from other nodes, so this limit bounds the size of the ring.</summary>
     public const int WeightMax = 16;
 
-    /// <summary>The percentage of all buckets of which it is the first owner, as the <see cref="Centre"/>; 0 for every other member.</summary>
+    /// <summary>
+    /// Gets the percentage of all buckets whose first owner is this member, if it is the <see cref="Centre"/>. It is 0 for every other
+    /// member.
+    /// </summary>
     public int CentreShare { get; init; }
 
-    /// <summary>How many tokens this member places on the ring.</summary>
+    /// <summary>The number of tokens that this member has on the ring.</summary>
     internal int TokenCount => HashRing.TokensPerWeight * EffectiveWeight;
 
-    /// <summary>The weight that counts.</summary>
+    /// <summary>The weight, clamped to its valid range.</summary>
     internal int EffectiveWeight => Math.Clamp(Weight, 1, WeightMax);
 
-    /// <summary>Of all that counts for the ring.</summary>
+    /// <summary>A hash of all properties that affect the ring.</summary>
     internal ulong Hash => CentreShare == 0 ? HashOfPlace : StableHash.Of(HashOfPlace, (ulong)CentreShare);
 
     private ulong HashOfPlace => StableHash.Of(Id.Value, StableHash.Of(Zone), (ulong)EffectiveWeight);
 
-    /// <summary>Names the ring of these members in whatever order: the sum of their hashes modulo 2^64, so that whoever comes or goes costs one hash.</summary>
+    /// <summary>
+    /// Returns a fingerprint of the ring that these members form, regardless of their order. It is the sum of their hashes modulo 2^64, so
+    /// adding or removing a member costs one hash.
+    /// </summary>
     public static ulong FingerprintOf(IEnumerable<RingMember> members) => members.Aggregate(0UL, static (sum, member) => sum + member.Hash);
 }

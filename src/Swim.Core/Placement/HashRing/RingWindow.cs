@@ -3,12 +3,13 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// When the ring follows the members: not with each that comes or goes, but once no more did for a while, so that many changes within a second are one ring
-/// and one hand-over; and only to members of which others make the same ring. Who is up, and so who acts, is no part of the ring and waits for nothing. Design: docs/internals/state.md.
+/// Decides when the hash ring is rebuilt after members have joined or left. It debounces the changes, so that many changes within a second
+/// cause only one new ring and one handoff. It also waits until other nodes compute the same ring. Whether a member is up isn't part of the
+/// ring, so failures take effect without this delay. See docs/internals/state.md.
 /// </summary>
-/// <param name="quiet">After so long without a further change the ring follows; zero: at once.</param>
-/// <param name="longest">After so long since the first change it follows even where changes go on.</param>
-/// <param name="alone">After so long since the first change it follows even where others do not agree.</param>
+/// <param name="quiet">The time without a further change after which an agreed ring is applied. Zero applies it immediately.</param>
+/// <param name="longest">The time since the first change after which an agreed ring is applied, even if changes continue.</param>
+/// <param name="alone">The time since the first change after which the ring is applied, even if other nodes don't agree.</param>
 public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
 {
     private RingMember[]? _inUse;
@@ -18,17 +19,18 @@ public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
     private bool _waits;
     private bool _isAgreed;
 
-    /// <summary>How often the ring followed, the first one included.</summary>
+    /// <summary>Gets the number of rings that have been applied, including the first.</summary>
     public int Rounds { get; private set; }
 
-    /// <summary>How often it followed since others had not agreed for too long.</summary>
+    /// <summary>Gets the number of rings that were applied without agreement, because the wait for other nodes timed out.</summary>
     public int RoundsAlone { get; private set; }
 
-    /// <summary>True while the members make another ring than the one in use.</summary>
+    /// <summary>Gets a value indicating whether the current members form a different ring than the ring in use.</summary>
     public bool Waits => _waits;
 
     /// <summary>
-    /// The members that the ring in use has, for the present ones, on which others agree or not; <paramref name="atOnce"/>: a change waits for nothing.
+    /// Returns the members of the ring to use now. <c>wanted</c> lists the current members, and <c>isAgreed</c> says whether other nodes
+    /// compute the same ring from them. If <paramref name="atOnce"/> is true, a change is applied without waiting.
     /// </summary>
     public RingMember[] Follow(Now now, RingMember[] wanted, bool isAgreed, bool atOnce)
     {
@@ -47,7 +49,7 @@ public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
         return Use(wanted);
     }
 
-    /// <summary>True when a change has waited long enough.</summary>
+    /// <summary>Returns true if a pending change has waited long enough to be applied.</summary>
     public bool IsDue(Now now) =>
         _waits && (_isAgreed ? now.Since(_lastTicks) >= quiet || now.Since(_firstTicks) >= longest : now.Since(_firstTicks) >= alone);
 

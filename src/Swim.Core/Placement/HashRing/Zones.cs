@@ -1,8 +1,9 @@
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// The zones of the members and what an even spread of a bucket's copies means: rounds, each of which takes at most one member of each zone. A zone
-/// has from <see cref="CopiesMin"/> to <see cref="CopiesMax"/> copies of every bucket, which differ by one at most.
+/// Groups the members by zone, and computes how many copies of a bucket each zone gets. Copies are dealt out in rounds, each of which takes
+/// at most one member from each zone. A zone therefore has between <see cref="CopiesMin"/> and <see cref="CopiesMax"/> copies of every
+/// bucket, and these limits differ by at most one. Zones and members are identified by their index.
 /// </summary>
 internal sealed class Zones
 {
@@ -10,7 +11,10 @@ internal sealed class Zones
     private readonly int[] _sizes;
     private readonly int _fullRounds;
 
-    /// <summary>The zones of <paramref name="members"/>, of which each bucket has <paramref name="copies"/>, no more than there are members.</summary>
+    /// <summary>
+    /// Computes the spread of <paramref name="copies"/> copies over the zones of <paramref name="members"/>. The number of copies must not
+    /// exceed the number of members.
+    /// </summary>
     public Zones(ReadOnlySpan<RingMember> members, int copies)
     {
         var names = new SortedSet<string>(StringComparer.Ordinal);
@@ -28,25 +32,25 @@ internal sealed class Zones
         HasPartialRound = Placed(_fullRounds) < copies;
     }
 
-    /// <summary>How many zones there are.</summary>
+    /// <summary>The number of zones.</summary>
     public int Count => _sizes.Length;
 
-    /// <summary>How many members there are.</summary>
     public int Nodes => _ofNode.Length;
 
-    /// <summary>True when some zones have one copy more than others could have.</summary>
+    /// <summary>
+    /// True if the last round has too few copies for all zones that could take one, so that only some zones get one more.
+    /// </summary>
     public bool HasPartialRound { get; }
 
-    /// <summary>The zone of a member.</summary>
     public int Of(int node) => _ofNode[node];
 
-    /// <summary>How many members a zone has.</summary>
+    /// <summary>Returns the number of members in a zone.</summary>
     public int SizeOf(int zone) => _sizes[zone];
 
-    /// <summary>The fewest copies of a bucket that a zone has.</summary>
+    /// <summary>Returns the minimum number of copies that a zone has of each bucket.</summary>
     public int CopiesMin(int zone) => Math.Min(_sizes[zone], _fullRounds);
 
-    /// <summary>The most copies of a bucket that a zone has.</summary>
+    /// <summary>Returns the maximum number of copies that a zone has of each bucket.</summary>
     public int CopiesMax(int zone) => Math.Min(_sizes[zone], HasPartialRound ? _fullRounds + 1 : _fullRounds);
 
     private int Placed(int rounds) => _sizes.Sum(size => Math.Min(size, rounds));

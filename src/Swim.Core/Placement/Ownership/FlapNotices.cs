@@ -3,16 +3,19 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Ownership;
 
-/// <summary>A member died and came back again and again: this node gives it new tasks only where nobody else can run them.</summary>
+/// <summary>
+/// Reports that a member is flapping: it has repeatedly died and returned. This node gives it new tasks only if no other member can run
+/// them.
+/// </summary>
 public sealed record MemberFlaps(NodeId Id, string Name) : Notice;
 
-/// <summary>A member that flapped was quiet for long enough: it gets new tasks as any other.</summary>
+/// <summary>Reports that a flapping member has been stable for long enough to get new tasks again.</summary>
 public sealed record MemberSteady(NodeId Id, string Name) : Notice;
 
-/// <summary>Tells who begins to flap and who ceases to.</summary>
+/// <summary>Notifies the operator when a member starts or stops flapping.</summary>
 internal static class FlapNotices
 {
-    /// <summary>What is new in <paramref name="now"/>.</summary>
+    /// <summary>Adds a notice for each member whose flapping status differs between the two placements.</summary>
     public static void Tell(Placement? before, Placement now, Outbox outbox)
     {
         foreach (var id in now.Flapping)

@@ -7,9 +7,14 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Ownership;
 
 /// <summary>
-/// Who owns what, as this node sees it at one moment: the ring over all members that neither have left nor leave, and who of them is down.
-/// Immutable but for a cache; used by one loop. A Dead member keeps its place on the ring, so a crash moves no data.
+/// This node's view, at one moment, of which members own and plan each bucket. It combines the hash ring, which includes all members that
+/// have neither left nor are leaving, with the knowledge of which members are down. A dead member stays on the ring, so a crash moves no
+/// data.
 /// </summary>
+/// <remarks>
+/// A bucket's home owners are the members that the ring assigns to it. Its acting owners are the home owners that are up, plus stand-ins if
+/// too few are. The first acting owner is the planner. An instance is immutable except for its caches, and must be used by one thread only.
+/// </remarks>
 public sealed class Placement
 {
     private readonly NodeId[]?[] _acting = new NodeId[]?[Buckets.CountOfAll];
@@ -28,36 +33,42 @@ public sealed class Placement
         LiveMembers = members.Members.Values.Count(member => member.IsOnRing && (member.Id == self || member.IsLive));
     }
 
-    /// <summary>For <see cref="WithLacking"/>, where every member has its buckets.</summary>
+    /// <summary>The argument of <see cref="WithLacking"/> that means that no member is still copying a bucket.</summary>
     internal static IReadOnlyDictionary<NodeId, BucketSet> NoneLacking { get; } = new Dictionary<NodeId, BucketSet>();
 
-    /// <summary>This node.</summary>
+    /// <summary>Gets the ID of this node.</summary>
     public NodeId Self { get; }
 
-    /// <summary>The ring.</summary>
+    /// <summary>Gets the hash ring, which maps each bucket to its home owners.</summary>
     public BucketMap Map { get; }
 
-    /// <summary>Members on the ring that are believed to be up, this node among them unless it leaves.</summary>
+    /// <summary>
+    /// Gets the number of members on the ring that are believed to be up. It includes this node, unless this node is leaving.
+    /// </summary>
     public int LiveMembers { get; }
 
-    /// <summary>The boot counter of this node.</summary>
+    /// <summary>Gets this node's epoch, which increases each time the node starts.</summary>
     public ulong Epoch => EpochOf(Self);
 
-    /// <summary>Every member that is up, but for this node, ascending.</summary>
+    /// <summary>Gets all other members that are up, ordered by ID.</summary>
     public IEnumerable<NodeId> LivePeers => field ??=
         [.. _members.Members.Values.Where(member => member.IsLive && member.Id != Self).Select(member => member.Id)];
 
-    /// <summary>Every other member that may hold something, down or not: those on the ring and those that leave.</summary>
+    /// <summary>
+    /// Gets all other members that may store data, whether they are up or down: the members on the ring, and the members that are leaving.
+    /// </summary>
     public IEnumerable<NodeId> OtherHolders => field ??=
         [.. _members.Members.Values.Where(member => member.State != MemberState.Left && member.Id != Self).Select(member => member.Id)];
 
     /// <summary>
-    /// How many owners make level K: min(2, members), down or not. A node that takes all others for dead does not promise with its one disk what two were
-    /// asked for.
+    /// Gets the number of owners that must store a write for durability level K: min(2, members). Members that are down count too, so a
+    /// node that considers all peers dead doesn't claim that its single disk provides two copies.
     /// </summary>
     public int AcksForK => Math.Clamp(Map.Members.Length, 1, 2);
 
-    /// <summary>Who has a place on the ring by <paramref name="members"/>, ascending, and which of them is the centre.</summary>
+    /// <summary>
+    /// Returns the <paramref name="members"/> that belong on the ring, ordered by ID, with the central scheduler's share filled in.
+    /// </summary>
     public static RingMember[] RingOf(NodeId self, MembersSnapshot members)
     {
         var ring = members.Members.Values
@@ -70,7 +81,8 @@ public sealed class Placement
         return ring;
     }
 
-    // The lowest ID of those that ask for it. Nobody while a member is too old, down or not: that one would make another ring for ever.
+    // The central scheduler is the member with the lowest ID among those that ask for the role. There is none while any member, up or down,
+    // is too old to support it, because that member would permanently compute a different ring.
     private static MemberRecord? CentreOf(MembersSnapshot members)
     {
         var all = members.Members.Values;
@@ -79,13 +91,13 @@ public sealed class Placement
         return counts ? first : null;
     }
 
-    /// <summary>The placement for <paramref name="members"/>, all of whom are on the ring that should be.</summary>
+    /// <summary>Builds the placement for <paramref name="members"/>, with a ring that is up to date with them.</summary>
     public static Placement Build(ulong clusterId, int replicas, NodeId self, MembersSnapshot members, Placement? previous) =>
         Build(clusterId, replicas, self, members, RingOf(self, members), previous);
 
     /// <summary>
-    /// The placement for <paramref name="members"/> on the ring of <paramref name="ring"/>, ascending, which may be behind; keeps the ring of
-    /// <paramref name="previous"/> where nothing about it changed.
+    /// Builds the placement for <paramref name="members"/> with the given <paramref name="ring"/>, which must be ordered by ID and may lag
+    /// behind the members. The map of <paramref name="previous"/> is reused if the ring hasn't changed.
     /// </summary>
     public static Placement Build(ulong clusterId, int replicas, NodeId self, MembersSnapshot members, RingMember[] ring, Placement? previous)
     {
@@ -93,13 +105,19 @@ public sealed class Placement
         return new Placement(self, members, map);
     }
 
-    /// <summary>True when this node leaves: it owns nothing and hands over what it holds.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this node is leaving the cluster. A leaving node owns no buckets, and hands off the data that it
+    /// stores.
+    /// </summary>
     public bool IsLeaving => _byId.TryGetValue(Self, out var self) && self.Meta.IsLeaving;
 
-    /// <summary>True when this node has announced that it takes no more tasks.</summary>
+    /// <summary>True if this node has announced that it takes no more tasks.</summary>
     internal bool IsDraining => Find(Self)?.Meta.IsDraining == true;
 
-    /// <summary>The same, but for members whose clocks are off: they hold what they own and act for nothing.</summary>
+    /// <summary>
+    /// Returns a placement in which the given members can't write, because their clock is wrong or their disk is full. They still store
+    /// their buckets, but they aren't acting owners.
+    /// </summary>
     public Placement WithOff(IEnumerable<NodeId> off)
     {
         SortedSet<NodeId> set = [.. off];
@@ -107,7 +125,8 @@ public sealed class Placement
     }
 
     /// <summary>
-    /// The same, but for members that are still copying these buckets: they act for them, behind the home owners that are not.
+    /// Returns a placement in which the given members are still copying the given buckets. They remain acting owners of those buckets, but
+    /// rank behind the home owners that have a complete copy.
     /// </summary>
     internal Placement WithLacking(IReadOnlyDictionary<NodeId, BucketSet> lacking) =>
         ReferenceEquals(lacking, _lacking) ? this : new(Self, _members, Map) { _off = _off, _flapping = _flapping, _lacking = lacking };
@@ -115,34 +134,37 @@ public sealed class Placement
     private Placement Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) =>
         new(Self, _members, Map) { _off = off, _flapping = flapping, _lacking = _lacking };
 
-    /// <summary>The same, but for members that die and come back again and again: they own what they own, and run new tasks only where nobody else can.</summary>
+    /// <summary>
+    /// Returns a placement in which the given members are flapping, which means that they repeatedly die and return. They keep their
+    /// buckets, but run new tasks only if no other member can.
+    /// </summary>
     public Placement WithFlapping(SortedSet<NodeId> flapping) =>
         HasFlapping(flapping) ? this : Copy(_off, flapping);
 
-    /// <summary>True when just those flap.</summary>
+    /// <summary>Returns true if exactly these members are flapping.</summary>
     public bool HasFlapping(SortedSet<NodeId> flapping) => flapping.SetEquals(_flapping);
 
-    /// <summary>The members that die and come back again and again, ascending; never changes.</summary>
+    /// <summary>Gets the members that repeatedly die and return, ordered by ID. The set never changes.</summary>
     public IReadOnlySet<NodeId> Flapping => _flapping;
 
-    /// <summary>True for a member that dies and comes back again and again.</summary>
+    /// <summary>Returns true if the member repeatedly dies and returns.</summary>
     public bool IsFlapping(NodeId node) => _flapping.Contains(node);
 
-    /// <summary>True for a member that is Dead, has left or was never heard of. A node is never down to itself.</summary>
+    /// <summary>Returns true if the member is dead, has left or is unknown. This node never considers itself down.</summary>
     public bool IsDown(NodeId node) => node != Self && !(_byId.TryGetValue(node, out var member) && member.IsLive);
 
-    /// <summary>The members known to have left for good.</summary>
+    /// <summary>Gets the members that are known to have left permanently.</summary>
     public IEnumerable<NodeId> LeftMembers => _members.Members.Values.Where(member => member.State == MemberState.Left).Select(static member => member.Id);
 
-    /// <summary>True for a member known to have left for good; a stranger has not.</summary>
+    /// <summary>Returns true if the member is known to have left permanently. Returns false for an unknown node.</summary>
     public bool HasLeft(NodeId node) => _members.StateOf(node) == MemberState.Left;
 
-    /// <summary>What people call the member; its id where it has no name or is a stranger.</summary>
+    /// <summary>Returns the member's display name, or its ID if it has no name or is unknown.</summary>
     public string NameOf(NodeId node) => _byId.TryGetValue(node, out var member) && member.Meta.Name.Length > 0 ? member.Meta.Name : node.ToString();
 
     /// <summary>
-    /// True where the member's life with that boot counter is over, and had said that it takes no more tasks: it was stopped, it did not
-    /// die. The member may have started again since, and may be this node.
+    /// Returns true if the member's process with that epoch has ended after announcing that it was draining, which means that it shut down
+    /// gracefully instead of crashing. The member may have restarted since, and it may be this node.
     /// </summary>
     public bool WasStopped(NodeId node, ulong epoch)
     {
@@ -151,37 +173,41 @@ public sealed class Placement
         return _members.StoppedEpochs.Of(node).Contains(epoch);
     }
 
-    /// <summary>True for a dead member at whose address another one runs now, as after a start with an empty directory.</summary>
+    /// <summary>
+    /// Returns true if the member is dead and another member now runs at its address, as after a restart with an empty data directory.
+    /// </summary>
     internal bool IsReplaced(NodeId node) => Find(node) is { State: MemberState.Dead, Meta: var dead }
         && _members.Live.Any(live => (live.Meta.Host, live.Meta.GrpcPort, live.Meta.UdpPort) == (dead.Host, dead.GrpcPort, dead.UdpPort));
 
-    /// <summary>The other member of a cluster of two; null in any other cluster.</summary>
+    /// <summary>The other member of a two-member cluster, or null in a cluster of any other size.</summary>
     internal NodeId? Partner => Map.Members.Length == 2 && OtherHolders.Take(2).ToList() is [var other] ? other : null;
 
-    /// <summary>What is known of a member; null for a stranger.</summary>
+    /// <summary>Returns the member's record, or null if the member is unknown.</summary>
     public MemberRecord? Find(NodeId node) => _byId.GetValueOrDefault(node);
 
-    /// <summary>The boot counter last heard of; 0 for a stranger.</summary>
+    /// <summary>Returns the member's latest known epoch, or 0 if the member is unknown.</summary>
     public ulong EpochOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Epoch : 0;
 
-    /// <summary>Who acts for the bucket now; the first of them plans.</summary>
+    /// <summary>Returns the current acting owners of the bucket. The first of them is the planner.</summary>
     public NodeId[] ActingOwners(int bucket) => _acting[bucket] ??= FindActing(bucket);
 
-    // Where every clock is off, somebody has to act all the same.
+    // Members that can't write are treated as down, unless that would leave the bucket without any acting owner.
     private NodeId[] FindActing(int bucket)
     {
         var acting = _off.Count == 0 ? [] : Map.ActingOwners(bucket, node => IsDown(node) || _off.Contains(node), LiveMembers);
         if (acting.Length == 0) acting = Map.ActingOwners(bucket, IsDown, LiveMembers);
         if (_lacking.Count == 0 || bucket == Buckets.System || !acting.Any(Lacks)) return acting;
+
+        // The sort is stable. It moves the home owners that have a complete copy to the front.
         return [.. acting.OrderBy(owner => Lacks(owner) || !Map.IsHomeOwner(bucket, owner))];
 
         bool Lacks(NodeId owner) => _lacking.GetValueOrDefault(owner)?.Contains(bucket) == true;
     }
 
-    /// <summary>True when this node is one of <see cref="ActingOwners"/>.</summary>
+    /// <summary>Returns true if this node is one of the bucket's <see cref="ActingOwners"/>.</summary>
     public bool Acts(int bucket) => Array.IndexOf(ActingOwners(bucket), Self) >= 0;
 
-    /// <summary>True when every home owner of the bucket is down.</summary>
+    /// <summary>Returns true if every home owner of the bucket is down.</summary>
     public bool IsOrphan(int bucket)
     {
         foreach (var home in Map.HomeOwners(bucket))
@@ -192,16 +218,22 @@ public sealed class Placement
         return true;
     }
 
-    /// <summary>True when <paramref name="node"/> should hold the bucket: as home owner, down or not, or as stand-in; the system bucket as any member.</summary>
+    /// <summary>
+    /// Returns true if <paramref name="node"/> should store the bucket, either as a home owner (up or down) or as a stand-in. Every member
+    /// stores the system bucket.
+    /// </summary>
     public bool Holds(NodeId node, int bucket) => bucket == Buckets.System || Map.IsHomeOwner(bucket, node) || Array.IndexOf(ActingOwners(bucket), node) >= 0;
 
-    /// <summary>True when this node should hold the bucket.</summary>
+    /// <summary>Returns true if this node should store the bucket.</summary>
     public bool Holds(int bucket) => Holds(Self, bucket);
 
-    /// <summary>True when this node plans the bucket's workflows (once it is ready to).</summary>
+    /// <summary>Returns true if this node is the bucket's planner. The node may still have to become ready before it plans.</summary>
     public bool Plans(int bucket) => ActingOwners(bucket) is [var first, ..] && first == Self;
 
-    /// <summary>Who plans a workflow of the bucket and of that language level: the first acting owner that can read it, or none.</summary>
+    /// <summary>
+    /// Returns the planner for a workflow of this bucket and language level: the first acting owner that supports the level, or
+    /// <c>NodeId.None</c>.
+    /// </summary>
     public NodeId PlannerOf(int bucket, int level)
     {
         foreach (var owner in ActingOwners(bucket))
@@ -213,18 +245,21 @@ public sealed class Placement
     }
 
     /// <summary>
-    /// The member with the lowest language level, down or not: what needs more is not taken. Null while nobody is known.
+    /// Gets the member, up or down, with the lowest language level. Work that needs a higher level is rejected. Null if no member is known.
     /// </summary>
     public MemberRecord? Lowest => field ??=
         _members.Members.Values.Where(static member => member.State != MemberState.Left).MinBy(static member => member.Meta.Level);
 
-    /// <summary>The ephemeral member with the lowest ID, down or not; null where there is none.</summary>
+    /// <summary>Gets the ephemeral member with the lowest ID, up or down, or null if there is none.</summary>
     public MemberRecord? Ephemeral => _members.Members.Values.FirstOrDefault(static member => member.Meta.IsEphemeral && member.State != MemberState.Left);
 
-    /// <summary>The language level that the member understands; 0 for a stranger.</summary>
+    /// <summary>Returns the language level that the member supports, or 0 if the member is unknown.</summary>
     public int LevelOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Meta.Level : 0;
 
-    /// <summary>True when the member meets the need, and does not flap unless all who meet it do.</summary>
+    /// <summary>
+    /// Returns true if the member can run a task with these requirements. A flapping member qualifies only if all eligible members are
+    /// flapping.
+    /// </summary>
     public bool MayRun(NodeId node, TaskNeed need)
     {
         var (capabilities, level) = (ToolCatalog.CapabilitiesFor(need), Math.Max(need.Level, ToolCatalog.Find(need.Tool)?.Level ?? 0));
@@ -235,7 +270,10 @@ public sealed class Placement
         bool Understands(NodeId member) => level == 0 || LevelOf(member) >= level;
     }
 
-    /// <summary>How far two members are apart. Those that name no zone, or no region, share one.</summary>
+    /// <summary>
+    /// Returns the narrowest scope that two members share. Members without a zone count as one zone, and members without a region as one
+    /// region.
+    /// </summary>
     public Locality Between(NodeId one, NodeId other)
     {
         if (one == other) return Locality.Node;
@@ -244,19 +282,19 @@ public sealed class Placement
         return here.Zone == there.Zone ? Locality.Zone : Locality.Region;
     }
 
-    /// <summary>Every member that <see cref="CanRun"/>, ascending.</summary>
+    /// <summary>Gets the members for which <see cref="CanRun"/> is true, ordered by ID.</summary>
     public IEnumerable<NodeId> Executors => _members.Members.Keys.Where(CanRun);
 
-    /// <summary>The member's share relative to the others; 1 for a stranger.</summary>
+    /// <summary>Returns the member's weight relative to other members, or 1 if the member is unknown.</summary>
     public int WeightOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.AsRingMember.EffectiveWeight : 1;
 
-    /// <summary>How many tasks the member says to run at once; 0 for a stranger.</summary>
+    /// <summary>Returns the number of tasks that the member can run at once, or 0 if the member is unknown.</summary>
     public int SlotsOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Meta.Slots : 0;
 
-    /// <summary>True when the member <see cref="TakesTasks"/> and has slots of its own.</summary>
+    /// <summary>Returns true if the member <see cref="TakesTasks"/> and has slots of its own.</summary>
     public bool CanRun(NodeId node) => TakesTasks(node) && SlotsOf(node) > 0;
 
-    /// <summary>True when the member is up, not suspected, and not draining.</summary>
+    /// <summary>Returns true if the member is up, not suspected, and not draining.</summary>
     public bool TakesTasks(NodeId node) =>
         Find(node) is { Meta.IsDraining: false } member && (member.State == MemberState.Alive || node == Self);
 }

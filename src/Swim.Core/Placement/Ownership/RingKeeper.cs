@@ -5,12 +5,13 @@ using Swim.Core.Ring;
 namespace Swim.Core.Ownership;
 
 /// <summary>
-/// Makes placements of the members: the ring by the batch window, who is up at once, and who flaps. Owned by one loop.
+/// Turns membership snapshots into <c>Placement</c> objects. Changes to the ring are delayed by a <c>RingWindow</c>, whereas changes in
+/// which members are up or flapping take effect immediately. An instance must be used by one thread only.
 /// </summary>
-/// <param name="self">This node.</param>
-/// <param name="clusterId">Seeds the ring.</param>
-/// <param name="replicas">Home owners of a bucket.</param>
-/// <param name="settings">When.</param>
+/// <param name="self">The ID of this node.</param>
+/// <param name="clusterId">The cluster ID, which seeds the ring.</param>
+/// <param name="replicas">The number of home owners of each bucket.</param>
+/// <param name="settings">The delays for ring changes, and the thresholds for flapping.</param>
 public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingSettings settings)
 {
     private readonly RingWindow _window = new(settings.Quiet, settings.WaitMax, settings.AloneAfter);
@@ -18,16 +19,16 @@ public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingS
     private MembersSnapshot _members = MembersSnapshot.Empty;
     private Placement? _placement;
 
-    /// <summary>How often the ring was made anew.</summary>
+    /// <summary>Gets the number of times that the ring was rebuilt.</summary>
     public int Rounds => _window.Rounds;
 
-    /// <summary>How often that was without the agreement of others.</summary>
+    /// <summary>Gets the number of times that the ring was rebuilt without the agreement of other nodes.</summary>
     public int RoundsAlone => _window.RoundsAlone;
 
-    /// <summary>True while the members make another ring than the one in use.</summary>
+    /// <summary>Gets a value indicating whether the current members form a different ring than the ring in use.</summary>
     public bool Waits => _window.Waits;
 
-    /// <summary>The placement for other members.</summary>
+    /// <summary>Returns the placement for a new membership snapshot.</summary>
     public Placement OnMembers(Now now, MembersSnapshot members)
     {
         _members = members;
@@ -35,7 +36,10 @@ public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingS
         return Place(now);
     }
 
-    /// <summary>Another placement without other members: a window or a quiet while has passed. Null for none; to be asked at every tick.</summary>
+    /// <summary>
+    /// Returns a new placement if a delayed ring change has become due or a member has stopped flapping. Otherwise returns null. Call it on
+    /// every tick.
+    /// </summary>
     public Placement? OnTick(Now now) =>
         _placement is not null && (_window.IsDue(now) || !_placement.HasFlapping(_flaps.Flapping(now))) ? Place(now) : null;
 
@@ -46,7 +50,8 @@ public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingS
         return _placement = Placement.Build(clusterId, replicas, self, _members, ring, _placement).WithFlapping(_flaps.Flapping(now));
     }
 
-    // While there are fewer members than copies each that comes adds one. And a node knows of itself first: whether it leaves decides what it must hand over.
+    // A change is applied immediately in two cases. While there are fewer members than replicas, each new member adds a copy. And this node
+    // needs no agreement on its own joining or leaving, which decides what it must hand off.
     private bool WaitsForNothing(RingMember[] wanted) =>
         _placement is { Map.Members: var inUse } && (inUse.Length < replicas || Has(inUse, self) != Has(wanted, self));
 

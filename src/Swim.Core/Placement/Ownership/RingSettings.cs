@@ -1,23 +1,32 @@
 namespace Swim.Core.Ownership;
 
-/// <summary>When the ring follows the members, and which members flap.</summary>
+/// <summary>Specifies how long changes to the hash ring are delayed, and when a member counts as flapping.</summary>
 public sealed record RingSettings
 {
-    /// <summary>The ring follows the members once none came or went for so long: 500 ms. Zero: at once.</summary>
+    /// <summary>
+    /// Gets the time without a member joining or leaving after which the ring is rebuilt. Zero rebuilds it immediately. The default is 500
+    /// ms.
+    /// </summary>
     public TimeSpan Quiet { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The ring follows them after so long even where they go on coming: 2 s.</summary>
+    /// <summary>Gets the time after which the ring is rebuilt even if members keep joining or leaving. The default is 2 seconds.</summary>
     public TimeSpan WaitMax { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The ring follows them after so long even where others do not make the same: 10 s.</summary>
+    /// <summary>
+    /// Gets the time after which the ring is rebuilt even if other nodes don't compute the same ring. The default is 10 seconds.
+    /// </summary>
     public TimeSpan AloneAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>A member that was taken for dead so often within <see cref="FlapWithin"/> flaps: 3 times.</summary>
+    /// <summary>
+    /// Gets the number of times that a member must be declared dead within <see cref="FlapWithin"/> to count as flapping. The default is 3.
+    /// </summary>
     public int FlapFalls { get; init; } = 3;
 
-    /// <summary>See <see cref="FlapFalls"/>: 10 minutes.</summary>
+    /// <summary>Gets the time window for <see cref="FlapFalls"/>. The default is 10 minutes.</summary>
     public TimeSpan FlapWithin { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>It gets new work again so long after it was last taken for dead: 5 minutes.</summary>
+    /// <summary>
+    /// Gets the time since a flapping member was last declared dead after which it gets new work again. The default is 5 minutes.
+    /// </summary>
     public TimeSpan FlapQuiet { get; init; } = TimeSpan.FromMinutes(5);
 }

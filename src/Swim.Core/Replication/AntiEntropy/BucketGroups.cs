@@ -3,23 +3,28 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Buckets in groups of 64 with a digest each, so that one bucket of thousands that differs is found with a digest of each group and then
-/// one of each bucket in its group, and not with one of every bucket.
+/// Divides the buckets into groups of 64, each with one digest, for the second level of a repair comparison. To find one differing bucket
+/// among thousands, two nodes then exchange only the digests of the groups and of the buckets in one group.
 /// </summary>
 internal static class BucketGroups
 {
-    /// <summary>How many groups there are; the system bucket is in one of its own.</summary>
+    /// <summary>The number of groups. The system bucket is in a group of its own.</summary>
     public const int Count = ((Buckets.CountOfAll - 1) / Size) + 1;
 
-    /// <summary>Up to so many buckets have their digests sent at once, which takes less than those of the groups. Few, so that runs of the simulator pass both ways.</summary>
+    /// <summary>
+    /// Up to this many bucket digests are sent directly, without comparing groups first. The limit is low so that the simulator exercises
+    /// both paths.
+    /// </summary>
     public const int DirectMax = 4;
 
     private const int Size = 64;
 
-    /// <summary>The group of a bucket.</summary>
     public static int Of(int bucket) => bucket / Size;
 
-    /// <summary>The digest of each group, of the digests of its buckets in ascending order; 0 where it has none.</summary>
+    /// <summary>
+    /// Returns the digest of each group, computed from the digests of its buckets, which must be in ascending order. A group without
+    /// buckets has the digest 0.
+    /// </summary>
     public static ulong[] DigestsOf(IEnumerable<BucketDigest> digests)
     {
         var groups = new ulong[Count];
@@ -32,7 +37,7 @@ internal static class BucketGroups
         return groups;
     }
 
-    /// <summary>The groups of which the digests differ, ascending.</summary>
+    /// <summary>Returns the numbers of the groups whose digests differ.</summary>
     public static SortedSet<int> Differing(IReadOnlyList<ulong> mine, IReadOnlyList<ulong> theirs) =>
         [.. Enumerable.Range(0, Count).Where(group => mine[group] != theirs[group])];
 }

@@ -3,10 +3,16 @@ using Swim.Core.Crdt;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>How far the exchange of one bucket has come on the side that opened it.</summary>
+/// <summary>
+/// The progress of repairing one bucket within a <c>RepairExchange</c>, on the node that opened the exchange. <c>Repairer</c> fetches the
+/// bucket's missing cells page by page. If the cells still differ although the causal contexts are equal, it finds the difference with
+/// coded symbols, or else fetches the whole bucket.
+/// </summary>
 internal sealed class BucketRepair(int bucket)
 {
-    /// <summary>How often the other side may begin with a new set of symbols before everything is asked for.</summary>
+    /// <summary>
+    /// The number of times that the peer may start over with a new set of symbols before the whole bucket is fetched instead.
+    /// </summary>
     public const int SnapshotsMax = 3;
 
     private int _snapshots;
@@ -14,64 +20,79 @@ internal sealed class BucketRepair(int bucket)
 
     public int Bucket => bucket;
 
-    /// <summary>The request whose answer is awaited; answers to others are of a broken exchange or came twice.</summary>
+    /// <summary>
+    /// The number of the request that awaits a response, or 0. A response with another number is a duplicate, or belongs to an abandoned
+    /// exchange.
+    /// </summary>
     public long Request { get; set; }
 
-    /// <summary>Ask for everything: what differs is too much to find out, or the other side said so.</summary>
+    /// <summary>
+    /// True if all cells are fetched regardless of the context, because the difference couldn't be decoded or the peer asked for this.
+    /// </summary>
     public bool IsWhole { get; set; }
 
-    /// <summary>The other side asked for it: it is not asked in turn.</summary>
+    /// <summary>True if the peer triggered this repair with a <c>RepairNudge</c>. No nudge is sent back then.</summary>
     public bool IsNudged { get; init; }
 
-    /// <summary>The other side asked for it at the same time, or was given it, and was sent all that it lacked.</summary>
+    /// <summary>True if the peer has already been sent everything that it was missing, by its own repair or by a handoff.</summary>
     public bool HasToldAll { get; private set; }
 
-    /// <summary>Pages came, and the next is not asked for while too many other buckets stream, or while there is no room.</summary>
+    /// <summary>
+    /// True while the request for the next page is postponed, because too many other buckets are streaming or memory or disk space is
+    /// short.
+    /// </summary>
     public bool IsWaiting { get; set; }
 
-    /// <summary>True where the bucket had no history here when its first page came; null before that.</summary>
+    /// <summary>
+    /// True if this node had no archived workflows in the bucket when the first page arrived. Null before the first page.
+    /// </summary>
     public bool? IsCopy { get; set; }
 
-    /// <summary>True where a page had cells that its sender's context has not seen.</summary>
+    /// <summary>
+    /// True if a page had cells that aren't in its sender's context, which means that the sender is still copying the bucket itself.
+    /// </summary>
     public bool IsFromPartialCopy { get; set; }
 
-    /// <summary>True where cells of an earlier page were refused, so that the sender's context says more than is here.</summary>
+    /// <summary>
+    /// True if cells of an earlier page were rejected. The sender's context then claims more than this node has, and must not be learned.
+    /// </summary>
     public bool HasLeftOut { get; set; }
 
-    /// <summary>What the last page had of workflows that are new here.</summary>
+    /// <summary>The size of the cells in the latest page that belong to workflows that are new here.</summary>
     public int NewBytes { get; set; }
 
-    /// <summary>When the last page came.</summary>
+    /// <summary>The time when the latest page arrived.</summary>
     public long PageTicks { get; set; }
 
-    /// <summary>The last key of the pages that were merged; null before the first.</summary>
+    /// <summary>The last key of the pages merged so far, or null before the first page.</summary>
     public CellKey? After { get; private set; }
 
-    /// <summary>What is fetched ahead of those pages; null unless memory has run short.</summary>
+    /// <summary>Tracks the workflows that are fetched ahead of the regular pages. Null unless memory has run short.</summary>
     public Detours? Detours { get; set; }
 
-    /// <summary>What the other had seen when it gave the first of several pages; null while there was no more than one.</summary>
+    /// <summary>The peer's context at the first of several pages, or null while there has been at most one page.</summary>
     public DotContext? StreamContext { get; private set; }
 
-    /// <summary>Digests of cells that the symbols show only the other to have.</summary>
+    /// <summary>The digests of the cells that only the peer has, according to the coded symbols.</summary>
     public IReadOnlyList<ulong> Wants { get; private set; } = [];
 
-    /// <summary>Digests of cells that the symbols show only this node to have.</summary>
+    /// <summary>The digests of the cells that only this node has, according to the coded symbols.</summary>
     public IReadOnlyList<ulong> Mine { get; private set; } = [];
 
-    /// <summary>Finds the difference where the contexts do not tell it; null until that is tried.</summary>
+    /// <summary>Finds the difference when the contexts don't reveal it. Null until coded symbols are used.</summary>
     public SymbolDecoder? Decoder { get; private set; }
 
-    /// <summary>The other side's number for the set of the symbols taken in.</summary>
+    /// <summary>The peer's number for the set from which the received symbols were computed.</summary>
     public long Snapshot { get; private set; }
 
-    /// <summary>True when everything was asked for or the symbols have told all: nothing is left to try.</summary>
+    /// <summary>
+    /// True if the repair has already resorted to coded symbols or to fetching everything, so that nothing is left to try.
+    /// </summary>
     public bool IsExhausted => IsWhole || Decoder is not null;
 
-    /// <summary>Notes that the other side was sent all that it lacks.</summary>
     public void Tell() => HasToldAll = true;
 
-    /// <summary>A page that is not the last was merged; false when it goes on nowhere.</summary>
+    /// <summary>Moves past a merged page that isn't the last. Returns false if the page makes no progress.</summary>
     public bool TryTurn(RepairCells page, DotContext theirs)
     {
         if (page.Frame.Cells.Count == 0) return false;
@@ -82,7 +103,11 @@ internal sealed class BucketRepair(int bucket)
         return true;
     }
 
-    /// <summary>What may be learned with the last page, whose sender has seen <paramref name="theirs"/>; null where the sender lost what it had seen.</summary>
+    /// <summary>
+    /// Returns the context that may be learned with the last page. After several pages that is the context of the first page, because later
+    /// writes may belong to pages that were already sent. Returns null if cells were rejected, or if <paramref name="theirs"/> shows that
+    /// the peer has lost writes since.
+    /// </summary>
     public DotContext? LearnedAtEnd(DotContext theirs)
     {
         if (StreamContext is null) return theirs;
@@ -90,17 +115,17 @@ internal sealed class BucketRepair(int bucket)
         return theirs.Covers(StreamContext) ? StreamContext : null;
     }
 
-    /// <summary>Begins at the first page again.</summary>
+    /// <summary>Starts again from the first page.</summary>
     public void Rewind()
     {
         (After, StreamContext, Detours) = (null, null, null);
         HasLeftOut = false;
     }
 
-    /// <summary>Goes back by the page that has just come.</summary>
+    /// <summary>Moves back by one page, so that the latest page is requested again.</summary>
     public void TurnBack() => After = _beforeLast;
 
-    /// <summary>Takes over where an exchange with the same node broke off.</summary>
+    /// <summary>Continues where an interrupted repair of the same bucket with the same peer stopped.</summary>
     public void Resume(BucketRepair broken)
     {
         (After, StreamContext, IsWhole) = (broken.After, broken.StreamContext, broken.IsWhole);
@@ -108,13 +133,13 @@ internal sealed class BucketRepair(int bucket)
         HasLeftOut = broken.HasLeftOut;
     }
 
-    /// <summary>Begins to decode; false when the other side began anew too often.</summary>
+    /// <summary>Starts decoding a new set of symbols. Returns false if the peer has started over too often.</summary>
     public bool TryBegin(IEnumerable<ulong> mine, long snapshot)
     {
         (Decoder, Snapshot) = (new SymbolDecoder(mine), snapshot);
         return ++_snapshots <= SnapshotsMax;
     }
 
-    /// <summary>The symbols have told all.</summary>
+    /// <summary>Stores the result after the symbols have been fully decoded.</summary>
     public void Found() => (Wants, Mine) = ([.. Decoder!.Theirs], [.. Decoder.Mine]);
 }

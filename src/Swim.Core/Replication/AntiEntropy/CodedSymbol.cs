@@ -3,25 +3,28 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// A coded symbol of a rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh: Practical Rateless Set Reconciliation,
-/// SIGCOMM 2024, section 4): what all items that map to one index come to together. The difference of the symbols of two sets is
-/// the symbol of what only one of them has.
+/// A coded symbol of a rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh: Practical Rateless Set Reconciliation, SIGCOMM 2024,
+/// section 4). It combines all items that map to one index of the table. Subtracting the symbols of two sets leaves only the items that one
+/// set has and the other doesn't. Repair uses this to find differing cells without sending all of them.
 /// </summary>
-/// <param name="Sum">The items, exclusive or.</param>
-/// <param name="Check">A hash of each item, exclusive or.</param>
-/// <param name="Count">How many items; in a difference those of the first set less those of the second.</param>
+/// <param name="Sum">The XOR of the items.</param>
+/// <param name="Check">The XOR of a hash of each item.</param>
+/// <param name="Count">The number of items. In a difference, it is the count of the first set minus the count of the second.</param>
 public readonly record struct CodedSymbol(ulong Sum, uint Check, int Count)
 {
-    /// <summary>True when nothing, or nothing any more, maps here.</summary>
+    /// <summary>Gets a value indicating whether the symbol contains no item.</summary>
     public bool IsEmpty => this == default;
 
-    /// <summary>True when one item alone maps here; wrongly so once in 2^32.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the symbol contains exactly one item, which is then <c>Sum</c>. The chance of a false positive is 1
+    /// in 2^32.
+    /// </summary>
     public bool IsPure => Count is 1 or -1 && Check == CheckOf(Sum);
 
-    /// <summary>This symbol with <paramref name="item"/> added (<paramref name="sign"/> 1) or taken out (-1).</summary>
+    /// <summary>Returns this symbol with <paramref name="item"/> added if <paramref name="sign"/> is 1, or removed if it is -1.</summary>
     public CodedSymbol With(ulong item, int sign) => new(Sum ^ item, Check ^ CheckOf(item), unchecked(Count + sign));
 
-    /// <summary>What is here and not in <paramref name="other"/>, and the other way round.</summary>
+    /// <summary>Returns the difference between this symbol and <paramref name="other"/>. Items that are in both cancel out.</summary>
     public CodedSymbol Less(CodedSymbol other) => new(Sum ^ other.Sum, Check ^ other.Check, unchecked(Count - other.Count));
 
     private static uint CheckOf(ulong item) => (uint)StableHash.Of(item, 0xC0DED, 0x5EED);

@@ -6,8 +6,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// The writes that a context has seen beyond its gaps, as <c>[writer, first, count, …]</c>. A replica that has missed one push has all later
-/// writes beyond a gap, and sends its context with each request for a page. As ranges, they cost as much as the gaps, however many they are.
+/// Encodes the writes that a causal context has seen beyond its gaps as ranges: <c>[writer, first, count, …]</c>. A replica that has missed
+/// one push has all later writes beyond a gap, and sends its context with every repair request. As ranges, those writes take space in
+/// proportion to the number of gaps instead of the number of writes.
 /// </summary>
 internal static class ContextRanges
 {
@@ -15,7 +16,9 @@ internal static class ContextRanges
 
     public static bool AreWorthwhile(DotContext context) => context.Cloud.Count > 1;
 
-    /// <summary>Writes the context, without the writes that will follow as ranges for a reader of that language level.</summary>
+    /// <summary>
+    /// Writes the context. If a reader of this language level will get the ranges separately, the writes beyond gaps are left out.
+    /// </summary>
     public static void WriteRest(ref MessagePackWriter writer, DotContext context, int level)
     {
         var hasRanges = level >= LanguageLevel.OfLongOperation && AreWorthwhile(context);
@@ -40,7 +43,7 @@ internal static class ContextRanges
         }
     }
 
-    /// <summary>Adds the ranges to the rest of their context.</summary>
+    /// <summary>Reads the ranges, and adds them to the context that <c>WriteWithoutRanges</c> wrote.</summary>
     public static DotContext Read(ref MessagePackReader reader, DotContext rest)
     {
         var numbers = reader.ReadArrayHeader();

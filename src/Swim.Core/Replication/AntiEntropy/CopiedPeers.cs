@@ -3,42 +3,55 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>Remembers with which members this node has completed a repair since its start.</summary>
+/// <summary>
+/// Remembers the members with which this node has completed a repair since it started. After such a repair, this node has everything that
+/// the member stored for it. That decides, for example, whether one node of two may answer lookups alone, and whether a member can be
+/// removed safely.
+/// </summary>
 internal sealed class CopiedPeers(ReplicaCall call)
 {
     private static readonly TimeSpan PartnerPatience = TimeSpan.FromSeconds(30);
 
-    // The life of each member and the ring at the last repair. They are zero if the member has been away since.
+    // The peer's epoch and the ring's fingerprint at the last repair. Both are zero if the peer has been down since.
     private readonly SortedDictionary<NodeId, (ulong Epoch, ulong Ring)> _copies = [];
     private readonly SortedSet<NodeId> _copiedSinceRemoval = [];
     private long? _awaitsUntilTicks;
 
-    /// <summary>True once it has repaired with any member, also with one that has gone since.</summary>
+    /// <summary>True once this node has repaired with any member, even a member that has gone since.</summary>
     public bool HasAny { get; private set; }
 
-    /// <summary>The members that have returned, until the next repair with them is complete.</summary>
+    /// <summary>The members that have returned after being down, and haven't been repaired with since.</summary>
     public IEnumerable<NodeId> Unrepaired => _copies.Where(static copy => copy.Value == default).Select(static copy => copy.Key);
 
-    /// <summary>True after a start as one of two, while a stop of the other would leave this node unable to answer alone.</summary>
+    /// <summary>
+    /// True shortly after this node has started in a two-member cluster, until it has repaired with its partner. If the partner stopped
+    /// during this time, this node couldn't answer alone.
+    /// </summary>
     public bool AwaitsPartner =>
         !HasAny && call.Now.Ticks < _awaitsUntilTicks && call.Placement.Partner is { } partner && !call.Placement.IsDown(partner);
 
     public bool Has(NodeId peer) => _copies.ContainsKey(peer);
 
-    /// <summary>The same since a dead member last lost its place. What only those two held now has one copy.</summary>
+    /// <summary>
+    /// Returns true if this node has repaired with the peer since a dead member was last removed. Data that only the peer and the removed
+    /// member stored has a single copy until then.
+    /// </summary>
     public bool HasSinceRemoval(NodeId peer) => _copiedSinceRemoval.Contains(peer);
 
-    /// <summary>True where the member has stopped in order, and is not known to have worked alone since the last repair.</summary>
+    /// <summary>Returns true if the peer has shut down gracefully, and isn't known to have worked alone since the last repair.</summary>
     public bool IsStoppedAndCopied(NodeId peer) =>
         _copies.TryGetValue(peer, out var copy) && copy == (call.Placement.EpochOf(peer), call.Placement.Map.Fingerprint)
         && call.Placement.WasStopped(peer, copy.Epoch);
 
-    /// <summary>True where a member that is down can be removed without force.</summary>
+    /// <summary>
+    /// Returns true if a member that is down can be removed without <c>--force</c>. That requires a live majority, or a partner that has
+    /// shut down gracefully and whose data is here.
+    /// </summary>
     public bool MayRemove(NodeId member) =>
         call.Placement.LiveMembers * 2 > call.Placement.Map.Members.Length
         || (member == call.Placement.Partner && call.Placement.Map.Replicas > 1 && IsStoppedAndCopied(member));
 
-    /// <summary>The command that removes a member.</summary>
+    /// <summary>Returns the command line that an operator can use to remove the member.</summary>
     public string RemovalOf(NodeId member) => MayRemove(member) ? $"swim remove {member}" : $"swim remove --force {member}";
 
     public void OnCopied(NodeId peer, ulong ring)
@@ -48,7 +61,10 @@ internal sealed class CopiedPeers(ReplicaCall call)
         HasAny = true;
     }
 
-    /// <summary>The members have changed, and those that have <paramref name="returned"/> may bring work of their own.</summary>
+    /// <summary>
+    /// Handles a change of the members. The peers that have <paramref name="returned"/> may bring new work, so earlier repairs with them
+    /// are outdated.
+    /// </summary>
     public void OnPlacement(Placement? previous, IEnumerable<NodeId> returned)
     {
         var hasRemoval = previous?.OtherHolders.Any(member => previous.IsDown(member) && call.Placement.HasLeft(member)) == true;

@@ -5,22 +5,29 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>Copying has stopped at this bucket, since what has come fills the memory and cannot be sealed.</summary>
+/// <summary>Reports that copying has stopped at this bucket, because the received data fills the memory and can't be archived.</summary>
 internal sealed record CopyLacksMemory(int Bucket, long HeldBytes, long Bytes) : Notice;
 
-/// <summary>Says how much repair may ask for, so that copying fills neither the memory nor the disk. Design: docs/internals/history.md.</summary>
+/// <summary>
+/// Provides flow control for <c>Repairer</c>, so that copying buckets to a new owner fills neither the memory nor the disk. Received
+/// workflows take memory until they are archived to history files, so this class slows or stops requests according to the memory pressure.
+/// See "Joining" in docs/internals/history.md.
+/// </summary>
 internal sealed class CopyPace(ReplicaCall call, CellStore store)
 {
-    /// <summary>A copy that has lacked memory for so long does not merely wait for the sealer.</summary>
+    /// <summary>
+    /// A copy that has been out of memory for this long isn't merely waiting for the archiver. This is also the interval between warnings.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    // An ordinary exchange copies less. It must go on, since a node that does not repair deletes nothing.
+    // An exchange may copy this much while the disk is nearly full. An ordinary exchange copies less, and must continue, because a node
+    // that doesn't repair can't delete anything.
     private const int ShortDiskBytes = 2 << 20;
 
-    // What a full page takes once it is merged, about.
+    // The approximate memory that a full page takes after it is merged.
     private const int PageBytes = 2 * DeltaFrame.CellsBytesMax;
 
-    // Under steady load the sealer never rests, and repair must not wait for that.
+    // Under steady load the archiver is never idle, so repair waits for it only this long.
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(3);
 
     private long _warnTicks = long.MinValue;
@@ -29,57 +36,69 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
 
     private MemoryShares Shares => store.Commons.Shares;
 
-    /// <summary>How many buckets of several pages may come at once.</summary>
+    /// <summary>The maximum number of buckets with several pages that may be fetched at once.</summary>
     public int Streams => store.Commons.Pressure < MemoryPressure.Moderate ? Repairer.StreamsMax : 1;
 
     /// <summary>
-    /// True where a bucket is to be sealed while its pages come. A sole owner does not do that: after damage it rebuilds its context from
-    /// its packs, and would claim the writes that it has yet to copy.
+    /// True if a bucket's workflows are archived while its pages are still arriving. A sole owner never does that: after damage it rebuilds
+    /// its context from its archive entries, and would then claim writes that it hasn't copied yet.
     /// </summary>
     public bool SealsPages => store.Commons.Pressure >= MemoryPressure.Moderate && call.Settings.Replicas > 1;
 
-    /// <summary>True where nothing more may be copied, whoever sends it.</summary>
+    /// <summary>True if memory is so short that nothing more may be copied, from any sender.</summary>
     public bool IsStopped => store.Commons.Pressure >= MemoryPressure.Critical;
 
     private bool IsSealingForRoom => store.History is { CanSeal: true, IsSealingIdle: false }
         && store.Commons.Pressure >= MemoryPressure.High;
 
-    /// <summary>True where the exchange may begin a further bucket, or go on with one that has waited.</summary>
+    /// <summary>Returns true if the exchange may start another bucket, or resume a bucket that is waiting.</summary>
     public bool MayBegin(RepairExchange exchange) =>
         !store.History.IsBehind && !Pauses(exchange) && !WaitsForDisk(exchange) && !LacksMemory(exchange) && HasRoomForPage(exchange);
 
-    /// <summary>True where the next page of a bucket may be asked for. A single large tree never waits for the sealer.</summary>
+    /// <summary>
+    /// Returns true if the next page of a bucket may be requested. A single large workflow tree never waits for the archiver, because it
+    /// can't be archived until it is complete.
+    /// </summary>
     public bool MayTurn(RepairExchange exchange, BucketRepair repair) => !WaitsForDisk(exchange) && !LacksMemory(repair)
         && !(Pauses(exchange) && CopiedBytesOf(repair.Bucket, except: repair.After?.Workflow) >= Shares.OfBatch);
 
-    /// <summary>True where an exchange has to stop. An ordinary one brings too little for that.</summary>
+    /// <summary>Returns true if the exchange must stop for lack of memory. An ordinary exchange copies too little to be stopped.</summary>
     public bool LacksMemory(RepairExchange exchange) => IsStopped && exchange.CopiedBytes >= Shares.OfLeastBatch;
 
-    /// <summary>True where the pages of a bucket have to stop. What one bucket may take leaves room for new work.</summary>
+    /// <summary>
+    /// Returns true if the bucket's pages must stop for lack of memory. The limit for one bucket leaves memory for new work.
+    /// </summary>
     public bool LacksMemory(BucketRepair repair) => store.Commons.Pressure >= MemoryPressure.High
         && ((IsStopped && repair.NewBytes > 0) || CopiedBytesOf(repair.Bucket, except: null) >= Shares.StartOf(MemoryPressure.High));
 
-    /// <summary>True where the pages have to stop, and a detour is under way or begins that can make room again.</summary>
+    /// <summary>
+    /// Returns true if a detour is in progress or has just started. When the pages must stop, a detour fetches the missing parts of one
+    /// workflow tree, so that the tree can be archived to free memory.
+    /// </summary>
     public bool TryDetour(RepairExchange exchange, BucketRepair repair)
     {
         if (IsStopped) repair.Detours?.GiveUp();
         if (repair.Detours?.After is not null) return true;
         if (IsStopped || !SealsPages || !store.History.CanSeal || WaitsForDisk(exchange) || !LacksMemory(repair)) return false;
         var bucket = store.Find(repair.Bucket)!;
-        // With the tree that becomes whole, that is still below the ceiling.
+        // This limit keeps the total below the critical level, even with the tree that the detour completes.
         var othersBytesMax = Shares.StartOf(MemoryPressure.High) + (Shares.OfBatch / 2);
         var hasBegun = (repair.Detours ??= new()).TryBegin(bucket, [.. CopiedOf(bucket)], repair.After!.Value.Workflow, othersBytesMax);
         repair.Detours.InVainAtBytes = hasBegun ? null : HeldBytes;
         return hasBegun;
     }
 
-    /// <summary>The same for pages that wait. Looking is costly, so that is done again only once memory has been freed.</summary>
+    /// <summary>
+    /// Like <c>TryDetour</c>, for a bucket that is waiting. The search is expensive, so after a failure it is repeated only once memory has
+    /// been freed.
+    /// </summary>
     public bool TryDetourAgain(RepairExchange exchange, BucketRepair repair) =>
         (repair.Detours?.InVainAtBytes is not { } bytes || HeldBytes + Shares.OfLeastBatch <= bytes) && TryDetour(exchange, repair);
 
     /// <summary>
-    /// After a restart a page may wait for packs, which need the room of what can be sealed only by its context. It comes again and again
-    /// while they have none.
+    /// Records the sender's context before a page is merged, and warns if the page stays blocked. After a restart, a page may have to wait
+    /// for archive entries to load. Memory for them can be freed only by archiving other workflows, which needs the page's context. The
+    /// page keeps arriving until there is enough memory.
     /// </summary>
     public void BeforeMerge(NodeId from, DeltaFrame page)
     {
@@ -90,7 +109,10 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
         if (call.Now.Since(sinceTicks) >= Patience) Warn(page.Bucket);
     }
 
-    /// <summary>True, with a warning, where a page must not be merged. Each new exchange of a full node would otherwise bring one more.</summary>
+    /// <summary>
+    /// Returns true, and warns, if memory is exhausted and the page has new workflows. Otherwise each new exchange of a full node would add
+    /// one more page.
+    /// </summary>
     public bool Refuses(DeltaFrame page)
     {
         if (store.Commons.Pressure < MemoryPressure.Exhausted || NewBytesOf(page) == 0) return false;
@@ -98,7 +120,10 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
         return true;
     }
 
-    /// <summary>What a page has of workflows that are new here. Tombstones and the ends of known ones are what empties a full node.</summary>
+    /// <summary>
+    /// Returns the size of the page's cells that belong to workflows that are new here. Tombstones and updates of known workflows don't
+    /// count, because they let a full node free memory.
+    /// </summary>
     public int NewBytesOf(DeltaFrame page)
     {
         var bucket = store.Find(page.Bucket);
@@ -108,7 +133,7 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
             .Sum(static cells => cells.Sum(DeltaFrame.BytesOf));
     }
 
-    /// <summary>Tells the operator that copying has stopped, unless that was just done.</summary>
+    /// <summary>Warns the operator that copying has stopped, unless a warning was issued recently.</summary>
     public void Warn(int bucket)
     {
         if (call.Now.Ticks < _warnTicks) return;
@@ -121,11 +146,11 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
     private bool WaitsForDisk(RepairExchange exchange) => store.Commons.Use.AwaitsCheckpoint
         || (store.History.IsDiskShort && exchange.CopiedBytes >= ShortDiskBytes);
 
-    // Any answer may be a full page. One is always asked for, or a full node would not repair.
+    // Any response may be a full page. One request is always allowed, or a full node would never repair.
     private bool HasRoomForPage(RepairExchange exchange) =>
         exchange.AskedCount < Math.Max(1, (Shares.StartOf(MemoryPressure.Critical) - HeldBytes) / PageBytes);
 
-    // The memory of the workflows that are new here, except for the tree of one of them.
+    // Returns the memory that the bucket's new workflows take, without the tree of the workflow `except`.
     private long CopiedBytesOf(int number, WorkflowId? except)
     {
         if (store.Find(number) is not { } bucket) return 0;
@@ -135,6 +160,7 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
 
     private static IEnumerable<WorkflowCells> CopiedOf(Bucket bucket) => bucket.Workflows.Where(cells => IsNew(cells, bucket));
 
+    // A workflow is new if the bucket's context has none of its writes yet, and it wasn't loaded from a history file.
     private static bool IsNew(WorkflowCells cells, Bucket bucket)
     {
         foreach (var write in cells.LastWrites)

@@ -6,22 +6,23 @@ using Swim.Core.Runs.Control;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Fetches single workflows ahead of the pages of a bucket, so that a tree becomes whole and can be sealed. A detour asks for the page that
-/// begins with its workflow, and takes nothing else of it. Design: docs/internals/history.md.
+/// Fetches single workflows ahead of a bucket's regular repair pages when memory runs short. Pages arrive in key order, but a workflow can
+/// be archived only together with its whole tree, which is scattered over the bucket. A detour requests the page that starts with one
+/// missing workflow of a tree, and keeps only that workflow. See "Joining" in docs/internals/history.md.
 /// </summary>
 internal sealed class Detours
 {
     private readonly SortedSet<WorkflowId> _fetched = [];
 
-    /// <summary>The key after which the next page of the detour begins; null while there is none.</summary>
+    /// <summary>The key after which the detour's next page starts, or null if no detour is in progress.</summary>
     public CellKey? After { get; private set; }
 
-    /// <summary>What the node held when it last looked for a detour, if that was in vain.</summary>
+    /// <summary>The node's memory usage when it last searched for a detour, or null if that search succeeded.</summary>
     public long? InVainAtBytes { get; set; }
 
     /// <summary>
-    /// Begins a detour for the largest of the trees with a workflow beyond <paramref name="last"/> that no detour has fetched. False if
-    /// there is none, or if the other trees take <paramref name="othersBytesMax"/>.
+    /// Starts a detour for the largest tree that has a workflow after <paramref name="last"/> that no detour has fetched yet. Returns false
+    /// if there is no such tree, or if the other trees together take at least <paramref name="othersBytesMax"/>.
     /// </summary>
     public bool TryBegin(Bucket bucket, IReadOnlyList<WorkflowCells> copied, WorkflowId last, long othersBytesMax)
     {
@@ -32,7 +33,7 @@ internal sealed class Detours
             if (allBytes - BytesOf(tree) >= othersBytesMax) return false;
             // A relative that is already here may be incomplete, because a restart can interrupt its detour.
             var lacked = RelativesOf(tree, bucket).Where(id => id > last && !_fetched.Contains(id));
-            // No kind of cell has the number 0.
+            // No cell kind has the number 0, so this key sorts before all cells of the workflow.
             After = lacked.Select(static id => (CellKey?)new CellKey(id, 0, default)).FirstOrDefault();
             if (After is not null) return true;
         }
@@ -40,7 +41,7 @@ internal sealed class Detours
         return false;
     }
 
-    /// <summary>A page of the detour was merged. It ends the detour unless more of its workflow may follow.</summary>
+    /// <summary>Records a merged page of the detour. The detour ends unless more cells of its workflow may follow.</summary>
     public void OnPage(RepairCells page)
     {
         var after = After!.Value;
@@ -51,7 +52,10 @@ internal sealed class Detours
     /// <summary>Abandons the current detour. The rest of its workflow comes with the ordinary pages or a later detour.</summary>
     public void GiveUp() => After = null;
 
-    /// <summary>What is to be merged of a page. What was fetched is left out of ordinary ones, or they would wait for its pack.</summary>
+    /// <summary>
+    /// Returns the part of a page that is to be merged. On a detour, that is only the detour's workflow. A regular page loses the workflows
+    /// that were already fetched, because it would otherwise wait for their archive entries to load.
+    /// </summary>
     public DeltaFrame Narrow(DeltaFrame page)
     {
         if (After is { } after) return page with { Cells = [.. page.Cells.Where(cell => cell.Key.Workflow == after.Workflow)], Context = null };
@@ -60,7 +64,7 @@ internal sealed class Detours
 
     private static long BytesOf(IEnumerable<WorkflowCells> workflows) => workflows.Sum(static cells => cells.HeldBytes);
 
-    // The root comes first, since it tells whether the tree has ended. No more of an open one is fetched.
+    // The root comes first, because it shows whether the tree has finished. An open tree can't be archived, so no more of it is fetched.
     private static IEnumerable<WorkflowId> RelativesOf(IGrouping<WorkflowId, WorkflowCells> tree, Bucket bucket)
     {
         yield return tree.Key;

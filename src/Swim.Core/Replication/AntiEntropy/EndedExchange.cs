@@ -2,8 +2,11 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>A repair exchange that this node opened and that has ended.</summary>
-/// <param name="Peer">With whom.</param>
-/// <param name="Exchange">Which one.</param>
-/// <param name="HasAll">True where all that the other held is here, and both were on one ring.</param>
+/// <summary>
+/// The result of a repair exchange that this node opened. <c>Repairer</c> queues it, and <c>Replicator</c> passes it on to the components
+/// that wait for repairs.
+/// </summary>
+/// <param name="Peer">The other node.</param>
+/// <param name="Exchange">The final state of the exchange.</param>
+/// <param name="HasAll">True if this node has received everything that the peer stored for it, and both nodes used the same ring.</param>
 internal readonly record struct EndedExchange(NodeId Peer, RepairExchange Exchange, bool HasAll);

@@ -5,30 +5,31 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// The buckets that this node owns since the ring changed, or since it started, and may still lack writes of. Until one exchange of
-/// such a bucket with every former and every other home owner that can be reached it takes what comes, and offers, plans and refuses
-/// nothing. A member with no first answer within <see cref="ReplicaSettings.ReadyTimeout"/> is waited for no longer. Other buckets go on meanwhile.
+/// Tracks the buckets that this node has gained through a start or a ring change, and whose data it may not have yet. Such a bucket is
+/// synchronized once it has been repaired with every reachable former and current home owner. Until then, the node accepts writes for the
+/// bucket, but doesn't serve commands, plan or reject anything there. Other buckets aren't affected.
 /// </summary>
+/// <remarks>A member that sends no first response within <see cref="ReplicaSettings.ReadyTimeout"/> is no longer waited for.</remarks>
 internal sealed class InitialSync(ReplicaCall call, CellStore store)
 {
-    // For a member that has begun to answer, and after a start with old data. A busy node is slow, and a plan made from half of the
-    // cells runs finished tasks again.
+    // This timeout applies to a member that has started to respond, and after a restart with old data. It is long because a busy node is
+    // slow, and planning with half of the cells would run finished tasks again.
     private static readonly TimeSpan Patience = Readiness.SlowMemberPatience;
 
     private readonly SortedDictionary<NodeId, Wait> _waits = [];
     private readonly Dictionary<int, Progress> _buckets = [];
     private readonly List<int> _done = [];
 
-    /// <summary>How many buckets there are.</summary>
+    /// <summary>The number of buckets that are being synchronized.</summary>
     public int Count => _buckets.Count;
 
-    /// <summary>The members whose exchanges are awaited, ascending.</summary>
+    /// <summary>The members whose exchanges are awaited, ordered by ID.</summary>
     public IEnumerable<NodeId> Awaited => _waits.Keys;
 
-    /// <summary>True while this node may lack writes of the bucket that others hold.</summary>
+    /// <summary>Returns true while this node may be missing writes in the bucket that other nodes have.</summary>
     public bool IsUnderWay(int bucket) => _buckets.TryGetValue(bucket, out var progress) && progress.Left > 0;
 
-    /// <summary>All buckets for which that is so.</summary>
+    /// <summary>All buckets for which <c>IsInProgress</c> is true.</summary>
     public BucketSet UnderWay
     {
         get
@@ -39,7 +40,10 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         }
     }
 
-    /// <summary>This node has lost some of a bucket that it owns. Gives the members of whom something new is awaited.</summary>
+    /// <summary>
+    /// Synchronizes a bucket again after this node has lost some of its data. Returns the members with which the caller must open a new
+    /// exchange.
+    /// </summary>
     public SortedSet<NodeId> BeginAgain(int bucket)
     {
         var asked = new SortedSet<NodeId>();
@@ -48,10 +52,13 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         return asked;
     }
 
-    /// <summary>The buckets to be exchanged with a member; null for none.</summary>
+    /// <summary>Returns the buckets that must still be repaired with the peer, or null if there are none.</summary>
     public BucketSet? AskedOf(NodeId peer) => _waits.TryGetValue(peer, out var wait) ? wait.Buckets.Clone() : null;
 
-    /// <summary>The placement changed from <paramref name="previous"/>, null while nobody was ever asked. Gives those of whom something new is awaited.</summary>
+    /// <summary>
+    /// Starts to synchronize the buckets gained since <paramref name="previous"/>, which is null if this node hasn't synchronized with any
+    /// member yet. Returns the members with which the caller must open a new exchange.
+    /// </summary>
     public SortedSet<NodeId> OnPlacement(Placement? previous)
     {
         var now = call.Placement;
@@ -73,35 +80,39 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         return asked;
     }
 
-    /// <summary>A member goes on answering: it is waited for.</summary>
+    /// <summary>Restarts the long timeout for a member that is known to be responding.</summary>
     public void Heard(NodeId peer)
     {
         if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = call.Now.After(Patience);
     }
 
-    /// <summary>A member says that its disk is full.</summary>
+    /// <summary>Shortens the wait for a member whose disk is full, because it can't complete an exchange.</summary>
     public void OnFull(NodeId peer)
     {
         if (_waits.TryGetValue(peer, out var wait))
             wait.DeadlineTicks = Math.Min(wait.DeadlineTicks, call.Now.After(call.Settings.ReadyTimeout));
     }
 
-    /// <summary>No exchange with that member can end, so it is waited for no longer.</summary>
+    /// <summary>Stops waiting for a member with which no exchange can complete.</summary>
     public void GiveUp(NodeId peer)
     {
         if (!_waits.TryGetValue(peer, out var wait)) return;
         foreach (var bucket in wait.Buckets.Members) Settle(peer, bucket, isAnswered: false);
     }
 
-    /// <summary>All that the member holds of the bucket is here. Nobody gains the system bucket, which every member holds: it is not waited for.</summary>
+    /// <summary>
+    /// Records that everything that the peer stores in the bucket has arrived. The system bucket is never waited for, because every member
+    /// stores it and so no member gains it.
+    /// </summary>
     public void OnExchanged(NodeId peer, int bucket)
     {
         if (bucket != Buckets.System && !IsElsewhere(peer)) Settle(peer, bucket, isAnswered: true);
     }
 
     /// <summary>
-    /// The member was asked about <paramref name="asked"/> and holds what it named: <paramref name="differing"/> is still to come. One that sees another
-    /// ring may yet take writes that it does not send here: it is asked again.
+    /// Ends the wait for the buckets in <paramref name="asked"/> whose digests were equal. The buckets in <paramref name="differing"/> are
+    /// still to come. A peer on a different ring may still accept writes that it won't send here, so its response doesn't count and it is
+    /// asked again.
     /// </summary>
     public void OnDigests(NodeId peer, BucketSet? asked, IReadOnlySet<int> differing, bool isOnOneRing)
     {
@@ -110,7 +121,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         foreach (var bucket in asked.Members.Where(bucket => !differing.Contains(bucket))) Settle(peer, bucket, isAnswered: true);
     }
 
-    /// <summary>Waits no longer for members that are down or silent; what that leaves is done.</summary>
+    /// <summary>Stops waiting for members that are down or have timed out.</summary>
     public void Expire()
     {
         foreach (var (peer, wait) in _waits.ToList())
@@ -120,7 +131,9 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         }
     }
 
-    /// <summary>Takes the buckets for which nobody is awaited any more, and whether somebody had answered.</summary>
+    /// <summary>
+    /// Removes and returns the buckets for which no member is awaited anymore, each with a flag that says whether any member responded.
+    /// </summary>
     public IReadOnlyList<(int Bucket, bool IsAnswered)> TakeDone()
     {
         if (_done.Count == 0) return [];
@@ -137,7 +150,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         return done;
     }
 
-    // After a start nobody knows who owned the bucket before: every member that is up is asked.
+    // After a start, the previous owners of the bucket are unknown, so every live member is awaited.
     private void Begin(int bucket, Placement? previous, SortedSet<NodeId> asked)
     {
         if (!_buckets.TryGetValue(bucket, out var progress)) _buckets[bucket] = progress = new Progress();
@@ -166,7 +179,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         asked.Add(peer);
     }
 
-    // Not for ever: what keeps rings apart so long is a split or a fault, and no reason to plan nothing.
+    // The wait for the rings to agree is limited. Rings that differ for longer point to a partition or a bug, which must not stop planning.
     private bool IsElsewhere(NodeId peer) => _waits.TryGetValue(peer, out var wait) && wait.IsElsewhere && call.Now.Ticks < wait.AgreeByTicks;
 
     private void Settle(NodeId peer, int bucket, bool isAnswered)

@@ -4,10 +4,12 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>The sender owns these buckets and has not copied them yet: the next owner is to plan them. Said each second.</summary>
+/// <summary>
+/// Announces the buckets that the sender owns but hasn't finished copying, so that the next owner plans them. It is sent every second.
+/// </summary>
 public sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
 {
-    /// <summary>The language level of nodes that read it.</summary>
+    /// <summary>The lowest language level of nodes that understand this message.</summary>
     public const int Level = 3;
 
     internal static WireForm<BucketsLacked> Form =>
@@ -15,12 +17,13 @@ public sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
 }
 
 /// <summary>
-/// Which buckets each member is still copying. With a long history that takes minutes, in which nobody would plan them otherwise. Design:
-/// docs/internals/history.md.
+/// Announces which buckets this node is still copying, and tracks the same announcements from its peers. <c>Placement</c> uses them to let
+/// another owner plan those buckets. Copying a long history takes minutes, during which the buckets would otherwise have no planner. See
+/// "Joining" in docs/internals/history.md.
 /// </summary>
 internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
 {
-    // Also how long copying may take before it is worth a word.
+    // This is also how long a copy must have taken before it is first announced.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
 
@@ -32,10 +35,12 @@ internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
     private long? _tellTicks;
     private bool _hasTold;
 
-    /// <summary>By member, this node among them. A change gives another object.</summary>
+    /// <summary>
+    /// The missing buckets of each member, including this node. Every change creates a new dictionary, so callers can compare by reference.
+    /// </summary>
     public IReadOnlyDictionary<NodeId, BucketSet> All { get; private set; } = Placement.NoneLacking;
 
-    /// <summary>True where that has changed <see cref="All"/>.</summary>
+    /// <summary>Sets the buckets that a member is missing. Returns true if that has changed <see cref="All"/>.</summary>
     public bool OnTold(NodeId member, BucketSet buckets)
     {
         if (buckets.IsEmpty) _untilTicks.Remove(member);
@@ -56,7 +61,9 @@ internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
         if (call.Settings.Sealing is not null && !_hasTold) Send(peers, new BucketsLacked(new BucketSet()));
     }
 
-    /// <summary>Time has passed. True where <see cref="All"/> has changed.</summary>
+    /// <summary>
+    /// Sends this node's announcement when it is due, and expires old announcements. Returns true if <see cref="All"/> has changed.
+    /// </summary>
     public bool Tend()
     {
         var hasChanged = false;

@@ -7,15 +7,16 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// The side of repair that is asked. It keeps nothing of an exchange but the sets that coded symbols are made of, so that those of one
-/// exchange are of one set though cells change meanwhile; a set that was dropped is made anew.
+/// The responding side of repair: it serves the requests for cells and coded symbols that a peer's <c>Repairer</c> sends. It keeps no state
+/// for an exchange, except for sketches. A sketch is a snapshot of a bucket's cell digests, which keeps the coded symbols of one exchange
+/// consistent while the cells change. A sketch that was evicted is built again.
 /// </summary>
 internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads loads, Action<NodeId, int> onToldAll)
 {
-    /// <summary>Sets kept for coded symbols: a window of buckets for each of a few peers.</summary>
+    /// <summary>The maximum number of sketches. It allows a full window of buckets for each of a few peers.</summary>
     public const int SketchesMax = 8 * Repairer.Window;
 
-    /// <summary>Items in all those sets together, of 24 bytes, or in one that is larger.</summary>
+    /// <summary>The maximum total number of items in all sketches, at 24 bytes each. A single sketch may be larger.</summary>
     public const int ItemsMax = 1 << 20;
 
     private static readonly TimeSpan SketchLife = TimeSpan.FromSeconds(5);
@@ -24,7 +25,10 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
 
     private SealedPages SealedPages => field ??= new SealedPages(call, store, loads, TryAnswer);
 
-    /// <summary>Answers with the next page of what the asker has not seen, or wants; later where packs have to be read.</summary>
+    /// <summary>
+    /// Sends the next page of cells that the requester hasn't seen or explicitly wants. The response is delayed if archived cells must be
+    /// read first.
+    /// </summary>
     public void OnAsk(NodeId from, RepairAsk ask)
     {
         var hasAllSealed = store.Find(ask.Bucket)?.Sealed?.Sums.IsWithin(ask.Context) != false;
@@ -32,7 +36,8 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
         else SealedPages.OnAsk(from, ask);
     }
 
-    // From memory, as far as that has all. A page that is not the last must have a cell, by which the asker goes on.
+    // Sends a page from the cells in memory. `prefixEnd` is the ID prefix up to which all needed archive entries are loaded. Returns false
+    // without sending if the page would be empty but not the last, because the requester continues from a page's last key.
     private bool TryAnswer(NodeId from, RepairAsk ask, int prefixEnd)
     {
         var bucket = store.Find(ask.Bucket);
@@ -63,7 +68,9 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
         return true;
     }
 
-    /// <summary>Answers with the next coded symbols of the set asked for, or the first ones of the set as it is now.</summary>
+    /// <summary>
+    /// Sends the next coded symbols of the requested sketch. If that sketch no longer exists, sends the first symbols of a new sketch.
+    /// </summary>
     public void OnSketchAsk(NodeId from, RepairSketchAsk ask)
     {
         var isKnown = _sketches.TryGetValue((from, ask.Bucket), out var sketch) && sketch.Snapshot == ask.Snapshot;
@@ -73,7 +80,7 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
         call.Send(from, new RepairSymbols(ask.Request, ask.Bucket, sketch.Snapshot, start, sketch.Encoder.Take(start, ask.Count)));
     }
 
-    /// <summary>Drops the sets of exchanges that are over.</summary>
+    /// <summary>Removes the sketches that haven't been used recently.</summary>
     public void Tend()
     {
         if (_sketches.Count == 0) return;
@@ -87,13 +94,14 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
     {
         _sketches.Remove((peer, bucket));
         var held = store.Find(bucket);
-        // Without what is sealed: a node that has some compares everything when it opens an exchange itself.
+        // Archived cells are left out. A node that has archived cells fetches the whole bucket instead of using symbols when it opens an
+        // exchange itself.
         var items = (held?.Cells ?? []).Select(static cell => cell.Digest).ToList();
         MakeRoomFor(items.Count);
         return _sketches[(peer, bucket)] = new Sketch(++_snapshots, new SymbolEncoder(items));
     }
 
-    // An exchange whose set goes begins with another: it costs bytes, no more.
+    // Evicting a sketch is safe. Its exchange starts over with a new sketch, which only costs traffic.
     private void MakeRoomFor(int items)
     {
         var all = (long)items + _sketches.Values.Sum(static sketch => sketch.Encoder.ItemCount);

@@ -12,7 +12,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>The bytes of the messages by which owners compare their buckets, and hand them over.</summary>
+/// <summary>
+/// Defines the wire format of the messages for repair and handoff, and of the related rejections. Fields that are added with <c>Then</c>
+/// are optional, and are sent only to nodes of the given language level. See docs/internals/protocol.md.
+/// </summary>
 internal static class RepairCodec
 {
     private const int KeyFields = 6;

@@ -2,7 +2,11 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>How far an exchange with one peer has come on the side that opened it: its number, and the root that was sent.</summary>
+/// <summary>
+/// The state of one repair exchange with a peer, on the node that opened it. <c>Repairer</c> first compares digests to find the buckets
+/// that differ. Those buckets wait in <c>Queue</c>, and move to <c>Pending</c> while their cells are fetched. The exchange is complete when
+/// both are empty.
+/// </summary>
 internal sealed class RepairExchange(long number, ulong root)
 {
     private const int WindowBytes = 512 << 10;
@@ -12,61 +16,73 @@ internal sealed class RepairExchange(long number, ulong root)
 
     public long Number => number;
 
+    /// <summary>The hash over all shared buckets that was sent when the exchange was opened.</summary>
     public ulong Root => root;
 
-    /// <summary>The ring when it was opened.</summary>
+    /// <summary>The fingerprint of the ring when the exchange was opened.</summary>
     public ulong Ring { get; init; }
 
-    /// <summary>True once there is an answer, while all were by the same ring.</summary>
+    /// <summary>True if there has been a response, and every response was based on <c>Ring</c>.</summary>
     public bool IsOnOneRing => _isOnOneRing == true;
 
-    /// <summary>When it was opened and answered, by the slowest clock.</summary>
+    /// <summary>
+    /// The earliest wall-clock time at which the exchange was opened or answered, by either node's clock. A complete exchange delivers
+    /// everything that the peer stored at this time.
+    /// </summary>
     public long HeardMs { get; set; }
 
-    /// <summary>It is about some buckets, not about all.</summary>
+    /// <summary>True if the exchange covers only selected buckets, and skips the comparison of digests.</summary>
     public bool IsMend { get; init; }
 
-    /// <summary>The buckets that the other is asked about whatever it takes the ring for.</summary>
+    /// <summary>
+    /// The buckets that this node has just gained, or null. The peer must report them even if its own ring doesn't assign them to this
+    /// node.
+    /// </summary>
     public BucketSet? Asked { get; init; }
 
-    /// <summary>The groups of buckets that differ; null where the digests of all buckets come at once.</summary>
+    /// <summary>The groups of buckets that differ, or null if the digests of all buckets arrive at once.</summary>
     public SortedSet<int>? Groups { get; set; }
 
-    /// <summary>The digests came.</summary>
+    /// <summary>True once the digests have arrived. A partial exchange starts in this state.</summary>
     public bool Started { get; set; }
 
     public bool AskedAgain { get; set; }
 
+    /// <summary>The time of the last sign of progress, from which a stall is measured.</summary>
     public long ProgressTicks { get; set; }
 
-    /// <summary>What is still to be asked for. A list, which gives its last as quickly as its first.</summary>
+    /// <summary>The buckets that haven't been requested yet. A sorted list gives quick access to both ends.</summary>
     public SortedList<int, BucketRepair> Queue { get; } = [];
 
+    /// <summary>The buckets that are being fetched.</summary>
     public SortedDictionary<int, BucketRepair> Pending { get; } = [];
 
-    /// <summary>How many of those await an answer.</summary>
+    /// <summary>The number of pending buckets that await a response.</summary>
     public int AskedCount => Pending.Values.Count(static repair => !repair.IsWaiting);
 
-    /// <summary>Buckets that somebody waits for. Those that are in the queue go first.</summary>
+    /// <summary>The buckets that a write is waiting for. They are taken from the queue first.</summary>
     public SortedSet<int> Hastened { get; } = [];
 
-    /// <summary>How many buckets are asked for at once.</summary>
+    /// <summary>The maximum number of buckets that are fetched at once.</summary>
     public int Window { get; private set; } = Repairer.Window;
 
-    /// <summary>The size of the new workflows that have come for buckets without history here.</summary>
+    /// <summary>The total size of the new workflows received for buckets that had nothing archived here.</summary>
     public long CopiedBytes { get; private set; }
 
-    /// <summary>When a bucket was last begun, or went on after waiting.</summary>
+    /// <summary>The time when a bucket was last started or resumed.</summary>
     public long AskedTicks { get; set; }
 
-    /// <summary>A page came. Where pages are large, few are asked for: what else the two nodes say waits behind them.</summary>
+    /// <summary>
+    /// Adapts the window to the size of a received page. Large pages shrink the window, because other messages between the two nodes queue
+    /// up behind them.
+    /// </summary>
     public void OnPage(int bytes, int copiedBytes)
     {
         CopiedBytes += copiedBytes;
         Window = Math.Clamp(WindowBytes / Math.Max(1, bytes), WindowMin, Repairer.Window);
     }
 
-    /// <summary>Takes the next out of the queue: one that is hastened, or the first or the last.</summary>
+    /// <summary>Removes the next bucket from the queue: an expedited bucket if there is one, or else the first or the last.</summary>
     public BucketRepair Dequeue(bool isFirst)
     {
         while (Hastened.Count > 0)
@@ -82,9 +98,9 @@ internal sealed class RepairExchange(long number, ulong root)
         return repair;
     }
 
-    /// <summary>True where the digest of a bucket is to come.</summary>
+    /// <summary>Returns true if the peer's digests will cover this bucket.</summary>
     public bool AsksFor(int bucket) => Groups?.Contains(BucketGroups.Of(bucket)) != false;
 
-    /// <summary>An answer came, by that ring and at that time.</summary>
+    /// <summary>Records the ring and the wall-clock time that a response reported.</summary>
     public void Note(ulong ring, long wallMs) => (_isOnOneRing, HeardMs) = (_isOnOneRing != false && Ring == ring, Math.Min(HeardMs, wallMs));
 }

@@ -7,105 +7,135 @@ using Swim.Core.Replication.Collection;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>Opens a repair exchange over the buckets both hold. An answerer with the same <paramref name="Root"/> says that nothing differs.</summary>
+/// <summary>
+/// Opens a repair exchange over the buckets that both nodes store. <paramref name="Root"/> is a hash over all of them, and a receiver with
+/// the same hash responds that nothing differs.
+/// </summary>
 public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
 {
-    /// <summary>Buckets that the opener owns since the ring changed: to be told of whatever the answerer takes the ring for. Null for none.</summary>
+    /// <summary>
+    /// Gets the buckets that the sender has just gained, or null. The receiver must report them even if its own ring doesn't assign them to
+    /// the sender.
+    /// </summary>
     public BucketSet? Asked { get; init; }
 
-    /// <summary>Ascending, the groups of buckets that differ, whose digests are asked for; null at first.</summary>
+    /// <summary>
+    /// Gets the groups of buckets that differ, in ascending order, for which the sender requests bucket digests. It is null in the first
+    /// message of an exchange.
+    /// </summary>
     public IReadOnlyCollection<int>? Groups { get; init; }
 
-    /// <summary>True if the opener is one of two members, and drains. The message may then arrive after the news of its stop.</summary>
+    /// <summary>
+    /// True if the sender is one of two members and is draining. The message may then arrive after the announcement of its shutdown.
+    /// </summary>
     internal bool IsOfDrainingPartner { get; init; }
 }
 
 /// <summary>
-/// The answer where many buckets are shared: digests of the answerer's groups of buckets, all of them in ascending order. The opener asks for
-/// those of the buckets in the groups that differ.
+/// Responds to a <c>RepairOpen</c> with one digest for each group of buckets, if the nodes share many buckets. The opener then requests the
+/// bucket digests of the groups that differ.
 /// </summary>
-/// <param name="Exchange">The opener's number.</param>
-/// <param name="Digests">As <see cref="BucketGroups.DigestsOf"/> makes them.</param>
-/// <param name="Ring">The fingerprint of the ring by which the answerer knows what is shared.</param>
-/// <param name="WallMs">The answerer's wall clock.</param>
+/// <param name="Exchange">The opener's number for the exchange.</param>
+/// <param name="Digests">The digests of all groups in ascending order, as computed by <see cref="BucketGroups.DigestsOf"/>.</param>
+/// <param name="Ring">The fingerprint of the ring by which the sender determined the shared buckets.</param>
+/// <param name="WallMs">The sender's wall-clock time.</param>
 public sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, ulong Ring, long WallMs) : PeerMessage
 {
-    /// <summary>The newest writer id of the opener that the answerer knows; 0 for none.</summary>
+    /// <summary>Gets the opener's newest writer ID that the sender knows, or 0 if it knows none.</summary>
     public ulong Newest { get; init; }
 }
 
-/// <summary>Digests of the answerer's shared buckets that hold something, or of those in the groups asked for, ascending; none when the roots were equal.</summary>
-/// <param name="Exchange">The opener's number.</param>
-/// <param name="Equal">True when nothing differs.</param>
-/// <param name="Buckets">The digests.</param>
-/// <param name="Ring">The fingerprint of the ring by which the answerer knows what is shared.</param>
-/// <param name="WallMs">The answerer's wall clock.</param>
+/// <summary>
+/// Responds to a <c>RepairOpen</c> with a digest for each nonempty shared bucket, or only for the buckets in the requested groups.
+/// </summary>
+/// <param name="Exchange">The opener's number for the exchange.</param>
+/// <param name="Equal">True if the root hashes are equal, so that nothing differs.</param>
+/// <param name="Buckets">The digests, ordered by bucket. The list is empty if nothing differs.</param>
+/// <param name="Ring">The fingerprint of the ring by which the sender determined the shared buckets.</param>
+/// <param name="WallMs">The sender's wall-clock time.</param>
 public sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<BucketDigest> Buckets, ulong Ring = 0, long WallMs = 0) : PeerMessage
 {
-    /// <summary>The newest writer id of the opener that the answerer knows; 0 for none.</summary>
+    /// <summary>Gets the opener's newest writer ID that the sender knows, or 0 if it knows none.</summary>
     public ulong Newest { get; init; }
 }
 
-/// <summary>A bucket's digest within a repair exchange.</summary>
+/// <summary>A hash of one bucket's cells and causal context. If it is equal on two nodes, the bucket needs no repair.</summary>
 public readonly record struct BucketDigest(int Bucket, ulong Digest);
 
 /// <summary>
-/// The asker's part of a bucket that differs: answered with the cells whose writes are not in <paramref name="Context"/> or whose digest
-/// is in <paramref name="Wants"/>, ascending by key, page by page.
+/// Requests a page of cells from a bucket that differs. The response is a <c>RepairCells</c> message with the cells, in key order, whose
+/// writes aren't in <paramref name="Context"/> or whose digests are in <paramref name="Wants"/>.
 /// </summary>
-/// <param name="Request">The asker's number, which the answer names; never 0.</param>
-/// <param name="Bucket">Which bucket.</param>
-/// <param name="Context">All that the asker has seen; empty to be sent everything.</param>
-/// <param name="After">The last key of the page before; null for the first page.</param>
-/// <param name="Wants">Digests of cells that the asker lacks though it has seen their writes.</param>
+/// <param name="Request">The number of the request, which the response echoes. It is never 0.</param>
+/// <param name="Bucket">The number of the bucket.</param>
+/// <param name="Context">All writes that the sender has seen. An empty context requests every cell.</param>
+/// <param name="After">The last key of the previous page, or null for the first page.</param>
+/// <param name="Wants">The digests of cells that the sender is missing although it has seen their writes.</param>
 public sealed record RepairAsk(long Request, int Bucket, DotContext Context, CellKey? After, IReadOnlyList<ulong> Wants) : PeerMessage
 {
-    /// <summary>Workflows of the asker. Those that the answerer has forgotten are refused before the answer is sent.</summary>
+    /// <summary>The sender's old open workflows. Before it responds, the receiver rejects those that it has already purged.</summary>
     internal IReadOnlyList<OldWorkflow> Old { get; init; } = [];
 
-    /// <summary>True for a cell that is still to come, and whose write the asker has not seen.</summary>
+    /// <summary>Returns true if the cell comes after the previous page, and the sender hasn't seen its write.</summary>
     internal bool Lacks(Cell cell) => (After is not { } after || cell.Key > after) && !Context.Contains(cell.Dot);
 
-    /// <summary>Most of <see cref="Wants"/>.</summary>
+    /// <summary>The maximum number of digests in <see cref="Wants"/>.</summary>
     public const int WantsMax = 16_384;
 }
 
-/// <summary>Cells of one bucket: an answer to <see cref="RepairAsk"/>, or what its asker sends back.</summary>
-/// <param name="Request">The asker's number; 0 for what is sent back.</param>
-/// <param name="Frame">The cells, and what the sender has seen: joined only once all pages are merged.</param>
-/// <param name="Digest">The digest of all that the sender holds of the bucket.</param>
-/// <param name="Last">False when more pages follow.</param>
+/// <summary>
+/// Carries cells of one bucket. It is either the response to a <see cref="RepairAsk"/>, or sent unrequested to give a peer what it is
+/// missing.
+/// </summary>
+/// <param name="Request">The number of the request, or 0 if the cells are unrequested.</param>
+/// <param name="Frame">
+/// The cells and the sender's causal context. The receiver may learn the context only after all pages are merged.
+/// </param>
+/// <param name="Digest">The digest of all cells that the sender has in the bucket.</param>
+/// <param name="Last">False if more pages follow.</param>
 public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest, bool Last) : PeerMessage
 {
     /// <summary>
-    /// With what is sent back: all that the receiver had seen when it was last heard of, and whose cells are not sent therefore. One that
-    /// gave the bucket away meanwhile learns nothing from the frame but its cells. Null in an answer.
+    /// Gets the context that the receiver last reported, whose cells were therefore left out. It is null in a response. A receiver that no
+    /// longer has those writes, because it has dropped the bucket since, must merge only the cells and not the sender's context.
     /// </summary>
     public DotContext? Since { get; init; }
 
     /// <summary>
-    /// While the cluster is paused: the cell that says so. It comes with the data, so that no node has restored workflows without it.
+    /// Gets the system cells that pause the cluster or its pools, or null. They travel with the data, so that no node receives restored
+    /// workflows without the pause.
     /// </summary>
     public DeltaFrame? Pause { get; init; }
 
-    /// <summary>The sender's low-water mark of the bucket; zero for none.</summary>
+    /// <summary>The sender's low-water mark for the bucket, or zero if it has none.</summary>
     internal HlcTimestamp Floor { get; init; }
 }
 
-/// <summary>Asks for coded symbols over the digests of the cells of a bucket (<see cref="CodedSymbol"/>).</summary>
-/// <param name="Request">The asker's number.</param>
-/// <param name="Bucket">Which bucket.</param>
-/// <param name="Snapshot">The answerer's number of the set that the symbols so far are of; 0 for none.</param>
-/// <param name="From">How many symbols the asker has.</param>
-/// <param name="Count">How many more it wants, up to <see cref="RepairSymbols.CountMax"/>.</param>
+/// <summary>
+/// Requests coded symbols (<see cref="CodedSymbol"/>) over the digests of a bucket's cells. It is used when the cells differ although the
+/// contexts are equal.
+/// </summary>
+/// <param name="Request">The number of the request, which the response echoes.</param>
+/// <param name="Bucket">The number of the bucket.</param>
+/// <param name="Snapshot">
+/// The receiver's number for the set from which the earlier symbols were computed, or 0 in the first request.
+/// </param>
+/// <param name="From">The number of symbols that the sender already has.</param>
+/// <param name="Count">The number of further symbols that it requests, up to <see cref="RepairSymbols.CountMax"/>.</param>
 public sealed record RepairSketchAsk(long Request, int Bucket, long Snapshot, int From, int Count) : PeerMessage;
 
-/// <summary>Coded symbols; from index 0 and of another snapshot where the one asked for is forgotten.</summary>
+/// <summary>
+/// Responds to a <c>RepairSketchAsk</c> with coded symbols. If the requested snapshot no longer exists, the symbols start at index 0 of a
+/// new snapshot.
+/// </summary>
 public sealed record RepairSymbols(long Request, int Bucket, long Snapshot, int From, IReadOnlyList<CodedSymbol> Symbols) : PeerMessage
 {
-    /// <summary>Most symbols in one message, and in all of one exchange.</summary>
+    /// <summary>The maximum number of symbols in one message, and in the whole repair of one bucket.</summary>
     public const int CountMax = 8_192;
 }
 
-/// <summary>The sender has more of this bucket for the receiver than one message holds: ask for it. <paramref name="Whole"/>: for everything.</summary>
+/// <summary>
+/// Tells the receiver to repair a bucket with the sender, which has more for it than one unrequested message can carry. If
+/// <paramref name="Whole"/> is true, the receiver must request every cell.
+/// </summary>
 public sealed record RepairNudge(int Bucket, bool Whole) : PeerMessage;

@@ -3,15 +3,16 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Repairs with one member after another, always the one whose turn was longest ago: what pushes and rumours lost comes in the end. Not with one chosen
-/// at random: among thirty the last one would wait four times as long for its turn, and so would the horizon of what may be forgotten.
+/// Starts the periodic background repairs, which eventually deliver whatever push and gossip have lost. It always picks the peer that has
+/// waited longest. With a random choice among 30 peers, the unluckiest peer would wait four times as long, and garbage collection would be
+/// delayed as much.
 /// </summary>
 internal sealed class RepairRounds(ReplicaCall call, Repairer repairer)
 {
     private readonly SortedDictionary<NodeId, long> _turnTicks = [];
     private long _dueTicks;
 
-    /// <summary>Opens an exchange where one is due.</summary>
+    /// <summary>Opens an exchange if one is due.</summary>
     public void Tend()
     {
         if (call.Now.Ticks < _dueTicks) return;
@@ -22,7 +23,7 @@ internal sealed class RepairRounds(ReplicaCall call, Repairer repairer)
         repairer.Open(peer);
     }
 
-    // Of those that had none yet any: nodes that start together would else all begin with the same one.
+    // Ties are broken at random. Otherwise nodes that start together would all begin with the same peer.
     private NodeId? Next()
     {
         var peers = call.Placement.LivePeers.ToList();

@@ -7,26 +7,53 @@ using Swim.Core.Replication.Push;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Repair between two owners, the side that opens it. A root over all that both own, then a digest of each bucket. Of one that differs
-/// the other sends what its writes are not in this node's context, page by page, and is sent the like. Where both have seen the same
-/// writes and still differ, coded symbols tell the cells; where those do not, everything is sent. When it ends the opener holds all
-/// that the other held when it answered.
+/// Runs anti-entropy repair, which compares this node's buckets with a peer's and fetches the cells that push and gossip have missed. It
+/// drives the exchanges that this node opens, at most one for each peer, and responds to the opening message of a peer's exchange.
 /// </summary>
+/// <remarks>
+/// A bucket's causal context is the set of writes that a replica has seen. Each step follows only if the previous step found a difference.
+/// <list type="number">
+/// <item><c>Open</c> sends <c>RepairOpen</c> with one hash over all shared buckets. The peer's <c>OnOpen</c> compares it with its own
+/// hash.</item>
+/// <item>If many buckets are shared, the peer responds with <c>RepairGroups</c>, a digest for each group of 64. <c>OnGroups</c> sends a
+/// second <c>RepairOpen</c> that lists the groups that differ.</item>
+/// <item>The peer sends <c>RepairDigests</c>, a digest for each bucket. <c>OnDigests</c> queues the buckets that differ.</item>
+/// <item><c>RequestPage</c> sends <c>RepairAsk</c> with this node's context of a bucket. <c>RepairResponder.OnPageRequest</c> returns the
+/// cells that are missing from that context as <c>RepairCells</c>, one page at a time.</item>
+/// <item><c>Replicator</c> merges each page after <c>PrepareMerge</c> has filtered it, and <c>OnCells</c> requests the next page.
+/// <c>CopyThrottle</c> delays requests while memory is short.</item>
+/// <item>If the contexts are now equal but the cells still differ, a disk has lost data. <c>RequestSymbols</c> then sends
+/// <c>RepairSketchAsk</c>, and <c>OnSymbols</c> decodes the <c>RepairSymbols</c> to identify the cells. If that fails, or the bucket has
+/// archived cells, <c>RequestEverything</c> fetches all cells.</item>
+/// <item><c>FinishBucket</c> sends the peer the cells that it is missing in turn, or a <c>RepairNudge</c> if they exceed one page.</item>
+/// <item>When no bucket remains, <c>StartQueuedBuckets</c> reports a <c>FinishedExchange</c>. <c>OnTick</c> restarts an exchange that has
+/// stalled.</item>
+/// </list>
+/// <para><c>RepairBucket</c> skips steps 1 to 3 to repair a single bucket. The invariants are:</para>
+/// <list type="bullet">
+/// <item>After a complete exchange on one ring, this node has everything that the peer stored for it when the peer responded. Garbage
+/// collection and consensus rely on this.</item>
+/// <item>The peer's context is learned only with the last page, and only as it was at the first page. So a context never claims a write
+/// whose cell is missing.</item>
+/// <item>A response advances the exchange only if it matches the outstanding request. The cells of a late or duplicate response are still
+/// merged, but its context isn't.</item>
+/// </list>
+/// </remarks>
 internal sealed class Repairer(
     ReplicaCall call, CellStore store, Supplier supplier, InitialSync initialSync, ReplicationAcks acks, Refusals refusals)
 {
-    /// <summary>Buckets exchanged at once with one peer, at most.</summary>
+    /// <summary>The maximum number of buckets that are fetched from one peer at once.</summary>
     public const int Window = 32;
 
-    /// <summary>Buckets of which more than one page comes, at once from all peers.</summary>
+    /// <summary>The maximum number of streams from all peers together. A stream is a bucket that takes more than one page.</summary>
     public const int StreamsMax = 2;
 
-    /// <summary>Streams that broke off and are remembered, to go on where they were.</summary>
+    /// <summary>The maximum number of interrupted streams that are remembered, so that a later exchange can resume them.</summary>
     public const int BrokenMax = 64;
 
     private const int FirstSymbols = 2;
 
-    // An answer that is on its way is here by then, mostly.
+    // A response that is on its way has usually arrived within this time.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(50);
     private readonly SharedBuckets _shared = new(call, store);
     private readonly CopyPace _pace = new(call, store);
@@ -36,26 +63,28 @@ internal sealed class Repairer(
     private readonly Queue<EndedExchange> _ended = [];
     private readonly Queue<(NodeId Peer, int Bucket)> _supplied = [];
 
-    // An answer to a request of this node's life before is none to those of this one.
+    // Numbers start at a random value, so that a response to a request from before a restart can't match a new request.
     private long _requests = (long)(call.Prng.NextUInt64() >> 34);
 
-    /// <summary>How often a bucket differed where both had seen the same writes.</summary>
+    /// <summary>The number of times that a bucket's cells differed although both nodes had seen the same writes.</summary>
     public long UnexplainedCount { get; private set; }
 
-    /// <summary>Takes the next exchange opened here that has ended since it was last asked for.</summary>
+    /// <summary>Dequeues the next exchange that this node opened and that has finished.</summary>
     public bool TryTakeEnded(out EndedExchange ended) => _ended.TryDequeue(out ended);
 
-    /// <summary>Takes the next bucket of which a member was sent, unasked, all that it lacked.</summary>
+    /// <summary>Dequeues the next bucket for which a peer was sent, unrequested, everything that it was missing.</summary>
     public bool TryTakeSupplied(out (NodeId Peer, int Bucket) supplied) => _supplied.TryDequeue(out supplied);
 
-    /// <summary>Opens an exchange over everything both own, unless one is under way.</summary>
+    /// <summary>Opens an exchange over all shared buckets, unless such an exchange is already in progress.</summary>
     public void Open(NodeId peer)
     {
         if (_open.TryGetValue(peer, out var current) && !current.IsMend) return;
         OpenAnew(peer);
     }
 
-    /// <summary>Opens an exchange over everything both own; one that is under way goes on in it.</summary>
+    /// <summary>
+    /// Opens a new exchange over all shared buckets. It replaces any exchange in progress, and resumes that exchange's streams.
+    /// </summary>
     public void OpenAnew(NodeId peer)
     {
         if (_open.TryGetValue(peer, out var current)) End(peer, current);
@@ -64,7 +93,7 @@ internal sealed class Repairer(
         SendOpen(peer, exchange);
     }
 
-    /// <summary>The bucket was dropped: what is asked of it is asked no more.</summary>
+    /// <summary>Cancels all repairs of a bucket that was dropped or must be copied again.</summary>
     public void Forget(int bucket)
     {
         foreach (var (peer, exchange) in _open.ToList())
@@ -76,16 +105,16 @@ internal sealed class Repairer(
         foreach (var key in _broken.Keys.Where(key => key.Bucket == bucket).ToList()) _broken.Remove(key);
     }
 
-    /// <summary>Exchanges one bucket with a peer, on its own or within the exchange that is under way.</summary>
+    /// <summary>Repairs one bucket with a peer, within the current exchange or else in a partial exchange of its own.</summary>
     public void Mend(NodeId peer, int bucket) => Mend(peer, new BucketRepair(bucket));
 
-    /// <summary>The bucket is the next that is asked of the peer, if it is still to be.</summary>
+    /// <summary>Moves the bucket to the front of the queue for this peer, if it is still queued.</summary>
     public void Hasten(NodeId peer, int bucket) => _open.GetValueOrDefault(peer)?.Hastened.Add(bucket);
 
-    /// <summary>The other has more for this node than one message holds.</summary>
+    /// <summary>Repairs a bucket of which the peer has more for this node than one message can carry.</summary>
     public void OnNudge(NodeId from, RepairNudge nudge) => Mend(from, new BucketRepair(nudge.Bucket) { IsWhole = nudge.Whole, IsNudged = true });
 
-    /// <summary>Begins exchanges anew that have stalled; drops those with a peer that is down.</summary>
+    /// <summary>Resumes throttled buckets, restarts stalled exchanges, and abandons exchanges with peers that are down.</summary>
     public void Tend()
     {
         foreach (var (peer, exchange) in _open.ToList())
@@ -103,6 +132,7 @@ internal sealed class Repairer(
         }
     }
 
+    /// <summary>Responds to a peer's exchange with the digests of the shared buckets.</summary>
     public void OnOpen(NodeId from, RepairOpen open)
     {
         var offered = _shared.OfferedTo(from, open.Asked);
@@ -112,7 +142,8 @@ internal sealed class Repairer(
         AskAgain(from);
     }
 
-    // A member that had not heard of this node could not answer it. Now that it asks, it can: nobody has to wait for the stall to be seen.
+    // A peer that didn't know this node yet couldn't respond to its exchange. The peer's own request shows that it now can, so the opening
+    // message is resent without waiting for the stall timeout.
     private void AskAgain(NodeId peer)
     {
         if (!_open.TryGetValue(peer, out var mine) || mine.Started || mine.AskedAgain || call.Now.Since(mine.ProgressTicks) < AnswerTime) return;
@@ -144,26 +175,28 @@ internal sealed class Repairer(
         if (!_open.TryGetValue(from, out var exchange) || exchange.Number != digests.Exchange || exchange.Started) return;
         exchange.Started = true;
         _shared.Note(exchange, digests.Ring, digests.WallMs, digests.Newest);
-        // Only as long as nothing was written here since the root was sent.
+        // Equal roots say something about the current buckets only if nothing has changed here since the root was sent.
         var common = _shared.CommonWith(from);
         if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) FoundAllEqual(from, common);
         var differing = digests.Equal ? [] : Differing(from, exchange, digests.Buckets);
         foreach (var bucket in differing) exchange.Queue[bucket] = new BucketRepair(bucket);
-        // Of a bucket that only this node has, nothing is to come but refusals of its old workflows.
+        // The initial sync doesn't wait for a bucket that only this node has, unless the peer may reject old workflows in it.
         var theirs = digests.Buckets.Select(static digest => digest.Bucket).ToHashSet();
         differing.RemoveWhere(bucket => !theirs.Contains(bucket) && refusals.ToAskAbout(bucket).Count == 0);
         initialSync.OnDigests(from, exchange.Asked, differing, digests.Ring == call.Placement.Map.Fingerprint);
         Continue(from, exchange);
     }
 
-    /// <summary>True for cells that have no room. They count as lost on the way, and this node asks for them later.</summary>
+    /// <summary>
+    /// Returns true if there is no memory for these cells. They are then treated as lost in transit, and are requested again later.
+    /// </summary>
     public bool Declines(RepairCells cells) => cells.Frame is { Cells.Count: > 0, Bucket: not Buckets.System }
         && (cells.Request == 0 ? _pace.IsStopped : _pace.Refuses(cells.Frame));
 
     /// <summary>
-    /// The cells of an answer, with the context that may be learned once they are merged: none before the last page, and then what the
-    /// other had seen at the first, since what changed meanwhile may lie behind. None where this node lacks what the other left out. None either when the answer is not awaited: it may be
-    /// the last page of an exchange that broke off.
+    /// Returns the frame to merge for a page, with only the context that may be learned from it. No context is learned before the last
+    /// page, or if this node is missing writes that the sender left out. None is learned from an unexpected response either, which may be
+    /// the last page of an abandoned exchange.
     /// </summary>
     public DeltaFrame Settle(NodeId from, RepairCells cells)
     {
@@ -179,7 +212,7 @@ internal sealed class Repairer(
         return awaited.Detours?.Narrow(frame) ?? frame;
     }
 
-    /// <summary>Cells were merged by the caller, with the context that <see cref="Settle"/> left of them; goes on.</summary>
+    /// <summary>Continues the bucket's repair after the caller has merged the frame from <see cref="Settle"/>.</summary>
     public void OnCells(NodeId from, RepairCells cells, bool hasLeftOut)
     {
         if (cells.Frame.Context is not { } theirs) return;
@@ -189,6 +222,8 @@ internal sealed class Repairer(
         repair.HasLeftOut |= hasLeftOut;
         repair.IsCopy ??= store.Find(repair.Bucket)?.HasSealed != true;
         exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), copiedBytes: repair.IsCopy == true ? repair.NewBytes : 0);
+
+        // If the peer's context has shrunk since the first page, it has lost or dropped data, and the earlier pages no longer count.
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
         else if (repair.Detours is { After: not null }) OnDetour(from, repair, cells, theirs);
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
@@ -198,11 +233,17 @@ internal sealed class Repairer(
         else AskSymbols(from, repair, 0, FirstSymbols);
     }
 
-    /// <summary>True where the cells may be some that this node has seen and lost: they were not chosen by its context alone.</summary>
+    /// <summary>
+    /// Returns true if the page may contain cells that this node has seen but lost, because it wasn't selected by this node's context
+    /// alone.
+    /// </summary>
     public bool MendsLoss(NodeId from, RepairCells cells) =>
         cells.Request == 0 || Under(from, cells.Frame.Bucket, cells.Request)?.IsExhausted == true;
 
-    /// <summary>The other asked for the bucket as well, or was given it, and was sent all of it: nothing is to be sent back when its own answer is here.</summary>
+    /// <summary>
+    /// Records that the peer was sent everything that it was missing in the bucket, by its own repair or by a handoff. Nothing needs to be
+    /// sent back when this node's repair of the bucket finishes.
+    /// </summary>
     public void OnToldAll(NodeId peer, int bucket) => _open.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(bucket)?.Tell();
 
     public void OnSymbols(NodeId from, RepairSymbols symbols)
@@ -236,8 +277,9 @@ internal sealed class Repairer(
         if (!repair.IsWaiting) AskNext(peer, repair);
     }
 
-    // Until the other's last page is here, this one would send again what is sealed, and each page would wait for its packs.
-    // A sender that is still copying the bucket itself holds up none that has all of it.
+    // A bucket is copied from one peer at a time. Until the first peer's last page arrives, a second peer would resend cells that are
+    // already archived, and each page would wait for archive entries to load. But a sender that is still copying the bucket itself doesn't
+    // block a sender that has all of it.
     private bool IsBehindAnother(NodeId peer, BucketRepair repair) => store.Find(repair.Bucket)?.Copying is { From: var other } && other != peer
         && _open.GetValueOrDefault(other)?.Pending.GetValueOrDefault(repair.Bucket) is { } first
         && (!first.IsFromPartialCopy || repair.IsFromPartialCopy);
@@ -245,13 +287,14 @@ internal sealed class Repairer(
     private bool MayHaveLost(BucketRepair repair, RepairCells cells, DotContext theirs) =>
         IsUnexplained(cells, theirs) || (repair is { HasLeftOut: true, After: null } && LacksDefinition(cells.Frame));
 
-    // The answer leaves out a definition whose write this node has seen. Its other cells wait for it, so the contexts never become equal.
+    // The peer leaves out a definition whose write this node has seen, even if this node has lost the cell. The workflow's other cells are
+    // rejected without the definition, so the contexts would never become equal.
     private bool LacksDefinition(DeltaFrame frame) => store.Find(frame.Bucket) is { } bucket
         && frame.Cells.GroupBy(static cell => cell.Key.Workflow).Any(cells =>
             bucket.Find(cells.Key)?.Submission is null && bucket.Forgotten.Find(cells.Key) is null
             && cells.All(cell => cell.Key.Kind is not (CellKind.Definition or CellKind.Tombstone) && cell.Timestamp >= bucket.Forgotten.Floor));
 
-    // Contexts that are equal must mean cells that are.
+    // Equal contexts must imply equal cells. If they don't, a disk has lost data.
     private bool IsUnexplained(RepairCells cells, DotContext theirs)
     {
         if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest == cells.Digest || !bucket.Context.SameAs(theirs)) return false;
@@ -266,7 +309,7 @@ internal sealed class Repairer(
         return true;
     }
 
-    // The other asked for it and sent back what was missing here: there is nothing left to ask for.
+    // The peer has repaired this bucket in its own exchange and sent back what was missing here, so no request is needed.
     private void Skip(NodeId peer, int bucket)
     {
         if (!_open.TryGetValue(peer, out var exchange) || !exchange.Queue.Remove(bucket)) return;
@@ -274,10 +317,11 @@ internal sealed class Repairer(
         Continue(peer, exchange);
     }
 
-    // Both end with the same cells and context: the other is sent what it lacks, or told to ask where that is much.
+    // Both nodes must end up with the same cells and context. So the peer is sent what it is missing, or told to request it if that is too
+    // much.
     private void Finish(NodeId peer, RepairExchange exchange, BucketRepair repair, RepairCells cells, DotContext theirs)
     {
-        // One that only hands the bucket over needs nothing of it.
+        // A peer that is only handing the bucket off needs none of its cells.
         if (store.Find(repair.Bucket) is { } bucket && call.Placement.Holds(peer, repair.Bucket))
         {
             if ((!theirs.Covers(bucket.Context) && !repair.HasToldAll) || repair.Mine.Count > 0) Supply(peer, bucket, theirs, repair.Mine);
@@ -309,7 +353,7 @@ internal sealed class Repairer(
         return !decoder.IsBroken;
     }
 
-    // A quarter more than there are, or what at least so many differences take: as few bytes over as round trips allow.
+    // The total grows by at least a quarter, and to 1.4 symbols for each known difference. That balances wasted bytes against round trips.
     private void AskMoreSymbols(NodeId peer, BucketRepair repair)
     {
         var decoder = repair.Decoder!;
@@ -356,7 +400,7 @@ internal sealed class Repairer(
     {
         foreach (var repair in exchange.Pending.Values.Where(static repair => repair.IsWaiting))
         {
-            // The peer is silent only because other streams go first, or because there is no room, unless it owes an answer.
+            // If no response is outstanding, the peer is silent only because this node is throttling, so that isn't a stall.
             if (exchange.AskedCount == 0) exchange.ProgressTicks = call.Now.Ticks;
             initialSync.Heard(peer);
             if (IsBehindAnother(peer, repair)) continue;
@@ -374,7 +418,8 @@ internal sealed class Repairer(
         AskNext(peer, repair);
     }
 
-    // The same page takes no more memory. It tells what the other has seen by now, so that what has ended meanwhile can be sealed.
+    // Requesting the same page again takes no more memory. The response carries the peer's current context, which lets this node archive
+    // the workflows that have finished since.
     private void OnStopped(NodeId peer, BucketRepair repair)
     {
         _pace.Warn(repair.Bucket);
@@ -385,7 +430,7 @@ internal sealed class Repairer(
         AskNext(peer, repair);
     }
 
-    // The peer is silent only because this node asks nothing.
+    // The peer is silent only because this node has sent no request, so its timeout is extended.
     private void GoOnAfterSealing(NodeId peer, RepairExchange exchange)
     {
         initialSync.Heard(peer);
@@ -399,11 +444,11 @@ internal sealed class Repairer(
     private void Mend(NodeId peer, BucketRepair repair)
     {
         if (!_open.TryGetValue(peer, out var exchange)) _open[peer] = exchange = new RepairExchange(++_requests, 0) { IsMend = true, Started = true };
-        // The digests to come will name it.
+        // The digests that are still to come will reveal the bucket, and a pending bucket is already being repaired.
         if (!exchange.Started || exchange.Pending.ContainsKey(repair.Bucket)) return;
         if (repair.IsWhole || !exchange.Queue.ContainsKey(repair.Bucket)) exchange.Queue[repair.Bucket] = repair;
 
-        // Further work is no sign of life. Otherwise a peer that keeps asking for a mend would keep a stalled exchange from its timeout.
+        // New work doesn't count as progress. Otherwise a peer that keeps triggering repairs would keep a stalled exchange from timing out.
         if (exchange.AskedCount == 0) exchange.ProgressTicks = call.Now.Ticks;
         AskQueued(peer, exchange);
     }
@@ -418,7 +463,8 @@ internal sealed class Repairer(
     {
         while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && _pace.MayBegin(exchange))
         {
-            // Where each asks the other they begin at both ends: what one has dealt with the other need not ask for.
+            // If two nodes repair with each other, they start at opposite ends, so that each can skip the buckets that the other has
+            // repaired.
             var repair = exchange.Dequeue(isFirst: call.Self < peer);
             var bucket = repair.Bucket;
             exchange.Pending.Add(bucket, repair);

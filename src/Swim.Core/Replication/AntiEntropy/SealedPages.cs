@@ -6,18 +6,21 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Answers an asker who may lack sealed cells. It reads the packs in the order of their places, until it has something to send or has come
-/// to the end. The page is then made from memory, as far as no pack is missing there.
+/// Serves the repair requests of a peer that may be missing archived cells, on behalf of <c>RepairResponder</c>. It loads archive entries
+/// in ID order until it has something to send or reaches the end of the bucket. The page is then built from memory, up to the first entry
+/// that isn't loaded.
 /// </summary>
 internal sealed class SealedPages(ReplicaCall call, CellStore store, PackLoads loads, SealedPages.Answering answer)
 {
-    // Packs that one job looks at, so that other reads get their turn.
+    // This limit on one read job lets other reads run in between.
     private const int PacksMax = 4_096;
 
-    // One for each asker and bucket: a later question takes the place of an earlier one.
+    // There is one request for each peer and bucket. A later request replaces an earlier one.
     private readonly Dictionary<(NodeId Peer, int Bucket), Question> _questions = [];
 
-    /// <summary>Sends the page of what lies before a prefix. False where that would be empty, and not the last.</summary>
+    /// <summary>
+    /// Sends a page of the cells whose ID prefix is below <c>prefixEnd</c>. Returns false if that page would be empty but not the last.
+    /// </summary>
     public delegate bool Answering(NodeId to, RepairAsk ask, int prefixEnd);
 
     public void OnAsk(NodeId from, RepairAsk ask)
@@ -29,7 +32,8 @@ internal sealed class SealedPages(ReplicaCall call, CellStore store, PackLoads l
         if (isNew) Read(from, ask.Bucket);
     }
 
-    // Each of its pages would otherwise load one more pack that is not needed yet, until they have filled the memory.
+    // Without this check, each page of a large workflow would load one more archive entry that isn't needed yet, until those entries fill
+    // the memory.
     private bool GoesOnInLargeWorkflow(RepairAsk ask) =>
         ask.After is { } after && store.Find(ask.Bucket)?.Find(after.Workflow)?.HeldBytes > DeltaFrame.CellsBytesMax;
 
@@ -52,7 +56,7 @@ internal sealed class SealedPages(ReplicaCall call, CellStore store, PackLoads l
     {
         var key = (from, question.Ask.Bucket);
         var isOutdated = _questions[key] != question;
-        // The asker begins anew when it hears nothing.
+        // After a failure no response is sent, and the peer restarts its exchange when that times out.
         var hasFailed = read is null or { LacksRoom: true } || read.Unreadable.Exists(static address => address.IsAlive) || call.IsDiskFull;
         if (isOutdated || (!hasFailed && !TryAnswer(from, question, read!))) Read(from, key.Bucket);
         else _questions.Remove(key);
@@ -81,10 +85,12 @@ internal sealed class SealedPages(ReplicaCall call, CellStore store, PackLoads l
 
         public int FirstPrefix => ask.After is { } after ? IndexEntry.PrefixOf(after.Workflow.Place) : 0;
 
-        /// <summary>Packs that have nothing for the asker.</summary>
+        /// <summary>The archive entries that contain no cell that the peer is missing.</summary>
         public HashSet<PackAddress> Unwanted { get; } = [];
 
-        /// <summary>Places of a pack at which it has nothing, although it has at others.</summary>
+        /// <summary>
+        /// The index entries at which there was nothing to send, although their archive entry has missing cells under other IDs.
+        /// </summary>
         public HashSet<IndexEntry> Passed { get; } = [];
     }
 }

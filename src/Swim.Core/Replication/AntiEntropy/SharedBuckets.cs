@@ -4,19 +4,27 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>Which buckets a node compares with another.</summary>
+/// <summary>
+/// Selects the buckets that this node compares with a peer during repair, and computes their digests. <c>Repairer</c> uses it on both sides
+/// of an exchange.
+/// </summary>
 internal sealed class SharedBuckets(ReplicaCall call, CellStore store)
 {
-    /// <summary>What this node holds and the peer should, as an owner or as a former one, and what else of its own the peer asks for.</summary>
+    /// <summary>
+    /// Returns the local buckets that the peer should store, including those that this node no longer owns, and the buckets that the peer
+    /// has explicitly requested.
+    /// </summary>
     public List<Bucket> OfferedTo(NodeId peer, BucketSet? asked) =>
         [.. store.Buckets.Where(bucket => IsAsked(asked, bucket.Number)
             ? bucket.IsInUse || bucket.HasMark
             : bucket.IsInUse && call.Placement.Holds(peer, bucket.Number))];
 
-    /// <summary>What both should hold, and this node does. What it should not it hands over, and needs no news of.</summary>
+    /// <summary>
+    /// Returns the local buckets that both nodes should store. This node needs no updates for a bucket that it is handing off.
+    /// </summary>
     public IEnumerable<Bucket> CommonWith(NodeId peer) => OfferedTo(peer, null).Where(bucket => call.Placement.Holds(bucket.Number));
 
-    /// <summary>A hash over buckets: equal where nothing differs.</summary>
+    /// <summary>Returns one hash over all the buckets. It is equal on two nodes if nothing differs.</summary>
     public static ulong RootOf(IEnumerable<Bucket> buckets)
     {
         ulong root = 0;
@@ -24,13 +32,16 @@ internal sealed class SharedBuckets(ReplicaCall call, CellStore store)
         return root;
     }
 
-    /// <summary>The digest of each bucket.</summary>
     public static List<BucketDigest> DigestsOf(IEnumerable<Bucket> buckets) => [.. buckets.Select(static bucket => new BucketDigest(bucket.Number, bucket.Signature()))];
 
-    /// <summary>What is said to an opener of what is offered to it: digests of the buckets, or of the groups where that is less.</summary>
+    /// <summary>
+    /// Creates the response to a <c>RepairOpen</c>. It has the digests of the offered buckets, or the digests of their groups if there are
+    /// many buckets.
+    /// </summary>
     public PeerMessage AnswerTo(NodeId opener, RepairOpen open, bool isEqual, IEnumerable<Bucket> offered)
     {
-        // One whose disk is older than it was must not number writes under an id whose entries may be forgotten.
+        // The opener learns its newest writer ID. If its disk was restored from an old copy, it must not write under an earlier ID, whose
+        // context entries may have been retired.
         var newest = store.Writers.NewestOf(WriterId.FamilyOf(opener));
         var digests = isEqual ? [] : DigestsOf(offered);
         var (ring, wallMs) = (call.Placement.Map.Fingerprint, call.Now.WallMs);
@@ -39,7 +50,7 @@ internal sealed class SharedBuckets(ReplicaCall call, CellStore store)
         return new RepairDigests(open.Exchange, isEqual, digests, ring, wallMs) { Newest = newest };
     }
 
-    /// <summary>What an answerer said besides its digests.</summary>
+    /// <summary>Records the ring, the time and this node's newest writer ID from a peer's response.</summary>
     public void Note(RepairExchange exchange, ulong ring, long wallMs, ulong newest)
     {
         exchange.Note(ring, wallMs);

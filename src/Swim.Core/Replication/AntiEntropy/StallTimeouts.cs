@@ -3,15 +3,15 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// How long an exchange with a peer may go without an answer. It doubles with each stall and halves with each exchange that ends. A new
-/// exchange costs both sides a look at all buckets and discards the answers to the old one, so with a fixed time a slow peer would get
-/// more work and never complete one.
+/// Tracks how long a repair exchange with each peer may go without a response before it is restarted. The timeout doubles with each stall,
+/// and halves with each completed exchange. A restart makes both nodes scan all buckets and discards outstanding responses. With a fixed
+/// timeout, a slow peer would therefore get more work and never complete an exchange.
 /// </summary>
 internal sealed class StallTimeouts
 {
     public static readonly TimeSpan First = TimeSpan.FromMilliseconds(500);
 
-    // Up to 16 s.
+    // The longest timeout is 16 seconds.
     private const int DoublingsMax = 5;
 
     private readonly Dictionary<NodeId, int> _doublings = [];
@@ -25,6 +25,6 @@ internal sealed class StallTimeouts
         if (_doublings.Remove(peer, out var doublings) && doublings > 1) _doublings[peer] = doublings - 1;
     }
 
-    /// <summary>It was not slow, but gone.</summary>
+    /// <summary>Resets the timeout, because the peer was down and not slow.</summary>
     public void OnDown(NodeId peer) => _doublings.Remove(peer);
 }

@@ -4,15 +4,19 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>Sends another holder what it lacks of a bucket and did not ask for: what repair sends back, and what is handed over.</summary>
+/// <summary>
+/// Sends another replica the cells of a bucket that it is missing but hasn't requested. Repair uses it to send cells back to the peer, and
+/// handoff uses it to send a bucket to its owners.
+/// </summary>
 internal sealed class Supplier(ReplicaCall call, CellStore store)
 {
-    /// <summary>Tells which members have no room for what they did not ask for.</summary>
+    /// <summary>Tells whether a peer is too full to receive unrequested cells.</summary>
     public Predicate<NodeId> IsFull { get; init; } = static _ => false;
 
     /// <summary>
-    /// Sends the cells whose writes are not in <paramref name="theirs"/>, and those with the digests <paramref name="found"/>. False where they are more than
-    /// one message holds, some may be sealed, or the other is full: then it is told to ask.
+    /// Sends the cells whose writes aren't in <paramref name="theirs"/>, and the cells whose digests are in <paramref name="found"/>.
+    /// Returns false if they exceed one message, if some may be archived, or if the peer is full. In those cases, a <c>RepairNudge</c>
+    /// tells the peer to request them instead.
     /// </summary>
     public bool TrySupply(NodeId to, Bucket bucket, DotContext theirs, IReadOnlyCollection<ulong> found)
     {

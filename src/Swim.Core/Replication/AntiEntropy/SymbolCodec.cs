@@ -3,20 +3,21 @@ using System.Buffers.Binary;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Bytes of coded symbols, one after the other: 8 of the sum and 4 of the check, little endian, and the count as a signed LEB128 number
-/// (zigzag), which is short since counts shrink with the index.
+/// Encodes the coded symbols that repair uses to find differing cells. Each symbol has 8 bytes for the sum and 4 bytes for the checksum,
+/// both little endian, followed by the count as a zigzag LEB128 number. The count is usually short, because counts shrink as the index
+/// grows.
 /// </summary>
 public static class SymbolCodec
 {
     private const int FixedBytes = 12;
 
-    /// <summary>Fewest bytes that a symbol takes.</summary>
+    /// <summary>The minimum size of an encoded symbol, in bytes.</summary>
     public const int SymbolBytesMin = FixedBytes + 1;
 
-    /// <summary>Most bytes that a symbol takes.</summary>
+    /// <summary>The maximum size of an encoded symbol, in bytes.</summary>
     public const int SymbolBytesMax = FixedBytes + 5;
 
-    /// <summary>The bytes of <paramref name="symbols"/>.</summary>
+    /// <summary>Encodes <paramref name="symbols"/> one after another.</summary>
     public static byte[] Write(IReadOnlyList<CodedSymbol> symbols)
     {
         var bytes = new List<byte>(symbols.Count * (FixedBytes + 2));
@@ -34,7 +35,10 @@ public static class SymbolCodec
         return [.. bytes];
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote; false on anything else and on more than <paramref name="max"/> symbols.</summary>
+    /// <summary>
+    /// Decodes the output of <see cref="Write"/>. Returns false if the bytes are malformed, or contain more than <paramref name="max"/>
+    /// symbols.
+    /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, int max, out IReadOnlyList<CodedSymbol> symbols)
     {
         var read = new List<CodedSymbol>();
@@ -52,7 +56,7 @@ public static class SymbolCodec
         return true;
     }
 
-    // The shortest form only, so that equal symbols have equal bytes.
+    // Only the shortest form is accepted, so that equal symbols have equal bytes.
     private static bool TryReadCount(ref ReadOnlySpan<byte> bytes, out int count)
     {
         var value = 0UL;

@@ -1,40 +1,50 @@
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Finds the difference of two sets from the symbols of one and the items of the other, by peeling (section 4.1 of the paper): an item
-/// alone in a symbol is known, and taken out of all the others. Some 1.35 to 1.7 symbols per difference are enough. Whatever symbols
-/// come, it ends: no more items are taken out than there are symbols, since that many no table can tell apart.
+/// Finds the difference between a local set of items (<c>mine</c>) and a remote set of which only coded symbols are known. Repair uses it
+/// to identify the cells that differ between two replicas.
 /// </summary>
+/// <remarks>
+/// The decoder subtracts the local symbols from the remote symbols, and then peels the result (section 4.1 of the paper cited in
+/// <c>CodedSymbol</c>). A symbol that contains a single item reveals that item, which is then removed from all other symbols. About 1.35 to
+/// 1.7 symbols per difference are enough. Decoding terminates for any input, because it never peels more items than there are symbols,
+/// which is the most that a valid table can reveal.
+/// </remarks>
 public sealed class SymbolDecoder(IEnumerable<ulong> mine)
 {
     private readonly SymbolEncoder _mine = new(mine);
     private readonly List<CodedSymbol> _left = [];
+
+    // The sign is 1 for an item that only the remote set has, and -1 for an item that only the local set has.
     private readonly List<(ulong Item, int Sign)> _peeled = [];
     private readonly List<SymbolWalk> _walks = [];
     private readonly Queue<int> _pure = new();
 
-    /// <summary>How many symbols were taken in.</summary>
+    /// <summary>Gets the number of symbols received so far.</summary>
     public int SymbolCount => _left.Count;
 
-    /// <summary>True when the difference is known whole.</summary>
+    /// <summary>Gets a value indicating whether the whole difference is known.</summary>
     public bool IsDecoded => !IsBroken && _left.Count > 0 && _left.TrueForAll(static symbol => symbol.IsEmpty);
 
-    /// <summary>True when the symbols are of no set; more of them do not help.</summary>
+    /// <summary>Gets a value indicating whether the symbols can't come from any valid set. More symbols don't help then.</summary>
     public bool IsBroken { get; private set; }
 
-    /// <summary>How many items the other set has, as its first symbol says; 0 before.</summary>
+    /// <summary>Gets the size of the remote set according to its first symbol, or 0 before that symbol has arrived.</summary>
     public long TheirCount { get; private set; }
 
-    /// <summary>At least so many items differ: those found, and by how much the rest of one side outnumbers that of the other.</summary>
+    /// <summary>
+    /// Gets a lower bound on the number of differing items: the items found so far, plus the imbalance between the two sides among the
+    /// rest.
+    /// </summary>
     public long AtLeast => _left.Count == 0 ? 0 : _peeled.Count + Math.Abs((long)_left[0].Count);
 
-    /// <summary>Found so far: what only the other set has.</summary>
+    /// <summary>Gets the items found so far that only the remote set has.</summary>
     public IEnumerable<ulong> Theirs => _peeled.Where(static peeled => peeled.Sign > 0).Select(static peeled => peeled.Item);
 
-    /// <summary>Found so far: what only this set has.</summary>
+    /// <summary>Gets the items found so far that only the local set has.</summary>
     public IEnumerable<ulong> Mine => _peeled.Where(static peeled => peeled.Sign < 0).Select(static peeled => peeled.Item);
 
-    /// <summary>Takes in the next symbols of the other set and finds what they tell.</summary>
+    /// <summary>Adds the next symbols of the remote set, and decodes as many items as possible.</summary>
     public void Add(IReadOnlyList<CodedSymbol> theirs)
     {
         if (IsBroken) return;

@@ -1,8 +1,8 @@
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// The coded symbols of one set, as many as are asked for: those of a longer table begin with those of a shorter one. Items are
-/// hashes: well spread and none twice.
+/// Computes the coded symbols of a set on demand, for a peer's <c>SymbolDecoder</c>. The code is rateless: a longer sequence of symbols
+/// starts with every shorter one. The items must be distinct, well-distributed hashes.
 /// </summary>
 public sealed class SymbolEncoder
 {
@@ -10,7 +10,7 @@ public sealed class SymbolEncoder
     private readonly SymbolWalk[] _walks;
     private readonly List<CodedSymbol> _symbols = [];
 
-    /// <summary>An encoder of <paramref name="items"/>.</summary>
+    /// <summary>Initializes an encoder for <paramref name="items"/>.</summary>
     public SymbolEncoder(IEnumerable<ulong> items)
     {
         _items = [.. items];
@@ -18,10 +18,10 @@ public sealed class SymbolEncoder
         for (var i = 0; i < _items.Length; i++) _walks[i] = new SymbolWalk(_items[i]);
     }
 
-    /// <summary>How many items the set has.</summary>
+    /// <summary>Gets the number of items in the set.</summary>
     public int ItemCount => _items.Length;
 
-    /// <summary>The symbols from index <paramref name="from"/>, <paramref name="count"/> of them.</summary>
+    /// <summary>Returns <paramref name="count"/> symbols, starting at index <paramref name="from"/>.</summary>
     public IReadOnlyList<CodedSymbol> Take(int from, int count)
     {
         Grow(from + count);

@@ -1,19 +1,23 @@
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// The indexes of the coded symbols that an item maps to, ascending: 0, then each i with probability 1 / (1 + i / 2), as section 4.2 of
-/// the paper has it with alpha = 0.5. The step from i is drawn from the inverse of P(step &gt; s) = ((i + 1.5) / (i + s + 1.5))^2.
-/// The arithmetic is IEEE 754 addition, multiplication, division, square root and ceiling, which every machine rounds alike.
+/// Enumerates the indexes of the coded symbols that contain an item, in ascending order. The sequence is pseudorandom and depends only on
+/// the item, so the encoder and the decoder agree on it.
 /// </summary>
+/// <remarks>
+/// An item maps to index 0, and to each later index i with probability 1 / (1 + i / 2). That follows section 4.2 of the paper cited in
+/// <c>CodedSymbol</c>, with alpha = 0.5. The step from i is drawn from the inverse of P(step &gt; s) = ((i + 1.5) / (i + s + 1.5))^2. The
+/// arithmetic uses only IEEE 754 addition, multiplication, division, square root and ceiling, which give the same result on every machine.
+/// </remarks>
 public struct SymbolWalk(ulong item)
 {
     private const double Unit = 1.0 / (1UL << 53);
     private ulong _state = item;
 
-    /// <summary>Where the item maps to now.</summary>
+    /// <summary>Gets the current index.</summary>
     public long Index { get; private set; }
 
-    /// <summary>Goes to the next index; one beyond every table counts as the last.</summary>
+    /// <summary>Moves to the next index. A step is capped at <c>int.MaxValue</c>, which is beyond the end of every table.</summary>
     public void Next()
     {
         var uniform = ((Draw() >> 11) + 1) * Unit;
@@ -21,7 +25,7 @@ public struct SymbolWalk(ulong item)
         Index += Math.Max(1, (long)Math.Min(step, int.MaxValue));
     }
 
-    // SplitMix64 (Steele, Lea, Flood 2014) from the item itself.
+    // This is SplitMix64 (Steele, Lea, Flood 2014), seeded with the item.
     private ulong Draw()
     {
         unchecked

@@ -2,7 +2,10 @@ using Swim.Core.Cells.Packs;
 
 namespace Swim.Core.Replication.Packs;
 
-/// <summary>Gives jobs to the host, and goes on with each when it is done.</summary>
+/// <summary>
+/// Runs I/O jobs on history files, which store archived workflows. The core can't perform I/O itself, so this class passes each job to the
+/// host and invokes a callback when the result comes back. It also reports failures and damaged files to the operator.
+/// </summary>
 internal sealed class HistoryJobs(ReplicaCall call)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromMinutes(1);
@@ -11,11 +14,12 @@ internal sealed class HistoryJobs(ReplicaCall call)
     private long _lastNumber;
     private long _tellTicks = long.MinValue;
 
-    /// <summary>How many files were found damaged since the start.</summary>
+    /// <summary>The number of files that were found damaged since startup.</summary>
     public long DamagedCount { get; private set; }
 
     /// <summary>
-    /// <paramref name="then"/> gets null where the medium has failed. It has a turn to itself, in which the disk may be full.
+    /// Starts a job. <paramref name="then"/> receives its result, or null if the disk has failed. The callback runs in a turn of its own,
+    /// during which the disk may be full.
     /// </summary>
     public void Start<T>(HistoryJob<T> job, Action<T?> then)
         where T : class
@@ -31,7 +35,10 @@ internal sealed class HistoryJobs(ReplicaCall call)
         if (_running.Remove(done.Number, out var then)) then(done.Result);
     }
 
-    /// <summary>A part of the file could not be read. That is nothing to tell of one that was deleted meanwhile.</summary>
+    /// <summary>
+    /// Marks a file as damaged because part of it couldn't be read, and reports that once. A file that was deleted in the meantime isn't
+    /// reported.
+    /// </summary>
     public void OnDamaged(HistoryFile file)
     {
         if (file.IsDead || file.IsDamaged) return;

@@ -3,12 +3,14 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Packs;
 
-/// <summary>The parts of the core above replication, for which packs are loaded.</summary>
+/// <summary>
+/// Lets the code that loads archived workflows call the layers above replication, without depending on them. The kernel implements it.
+/// </summary>
 internal interface IPackUser
 {
-    /// <summary>Returns a test for the workflows that these parts refer to now. Those stay in memory.</summary>
+    /// <summary>Returns a predicate for the workflows that those layers currently refer to. Such workflows must stay in memory.</summary>
     Predicate<WorkflowId> FindInUse();
 
-    /// <summary>Takes a message that has waited for its packs, as if it came now.</summary>
+    /// <summary>Handles a message that was deferred until its archive entries were loaded, as if it had just arrived.</summary>
     void Deliver(NodeId from, PeerMessage message);
 }

@@ -5,12 +5,13 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Packs;
 
 /// <summary>
-/// Brings packs into memory for whoever needs them, and takes them out again. An input about a sealed workflow waits here, and is then
-/// handled as if the workflow had never left. Design: docs/internals/history.md.
+/// Loads archived workflows from history files into memory on demand, and evicts them again shortly afterward. The unit of loading is an
+/// archive entry, which holds a workflow tree. An input that concerns an archived workflow waits here, and is then handled as if the
+/// workflow had never left memory. See docs/internals/history.md.
 /// </summary>
 internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs jobs, IPackUser user)
 {
-    // What was read waits in memory for its turn.
+    // Concurrent reads are limited, because each result takes memory until its turn.
     private const int RunningMax = 4;
 
     private readonly Queue<Waiter> _waiting = [];
@@ -25,7 +26,7 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
 
     public PackRoom Room { get; } = new(call, store, jobs);
 
-    /// <summary>How many packs were brought into memory since the start.</summary>
+    /// <summary>The number of archive entries that were loaded since startup.</summary>
     public long LoadedCount { get; private set; }
 
     public SealingOptions Options => field ??= call.Settings.Sealing ?? new SealingOptions();
@@ -33,17 +34,23 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
     /// <inheritdoc cref="IPackUser.FindInUse"/>
     public Predicate<WorkflowId> FindInUse() => user.FindInUse();
 
-    /// <summary>True where a pack has to be read before anybody can say what is at a place.</summary>
+    /// <summary>
+    /// Returns true if an archive entry must be loaded to know which workflows have this placement hash (the first half of an ID).
+    /// </summary>
     public bool MustLoad(ulong place) => store.Find(Buckets.BucketOf(place))?.MustLoad(place) == true;
 
     /// <summary>
-    /// Reads what is sealed at these places, for an input of so many bytes. False where too much waits already. Otherwise
-    /// <paramref name="then"/> is told later whether all could be read. It has to ask <see cref="MustLoad"/> again.
+    /// Starts to load the archive entries for these placement hashes, on behalf of an input of the given size. Returns false if too many
+    /// inputs are already waiting. Otherwise <paramref name="then"/> is called later, with true if all entries were readable. The callback
+    /// must check <see cref="MustLoad"/> again.
     /// </summary>
     public bool TryLoad(IEnumerable<ulong> places, long bytes, Action<bool> then) =>
         TryLoad(places.Distinct().SelectMany(place => store.Find(Buckets.BucketOf(place))?.Sealed?.At(place) ?? []), bytes, then);
 
-    /// <summary>The same for packs. Those that are loaded are read too, since they may leave meanwhile.</summary>
+    /// <summary>
+    /// Does the same for the given archive entries. Entries that are already loaded are read too, because they may be evicted in the
+    /// meantime.
+    /// </summary>
     public bool TryLoad(IEnumerable<PackAddress> addresses, long bytes, Action<bool> then)
     {
         if (_hasFoundNoRoom) return false;
@@ -55,8 +62,8 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
     }
 
     /// <summary>
-    /// For repair and upkeep, of which one reads at a time. <paramref name="choose"/> is asked when its time has come, and may give null.
-    /// Otherwise <paramref name="then"/> is told what was read, or null where the medium has failed.
+    /// Queues a read for repair or maintenance. Only one such read runs at a time. <paramref name="choose"/> creates the job when its turn
+    /// comes, and can return null to skip it. Otherwise <paramref name="then"/> receives the result, or null if the disk has failed.
     /// </summary>
     public void LoadInBackground(Func<ReadPacks?> choose, Action<PacksRead?> then)
     {
@@ -64,7 +71,7 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
         StartBackground();
     }
 
-    /// <summary>Unloads the packs whose time is over, and the oldest while too many are loaded.</summary>
+    /// <summary>Evicts the archive entries whose time has expired, and the oldest entries while too many are loaded.</summary>
     public void Tend()
     {
         while (store.History.Loaded.TryDequeue(out var fresh)) Keep(fresh);
@@ -96,7 +103,8 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
         Count(pack, pack.HeldBytes);
     }
 
-    // A large pack has waited for its room, and would be read again for each page of it if it left early.
+    // A large entry doesn't count toward the cache limit. It has already waited for its memory, and evicting it early would mean reading it
+    // again for each repair page.
     private void Count(LoadedPack pack, long bytes)
     {
         if (pack.HeldBytes > store.Commons.Shares.OfBuffer) store.History.ReadBytes += bytes;
@@ -131,10 +139,10 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
         }
     }
 
-    // Another one may have brought the same packs meanwhile.
+    // Another read may have loaded the same entries in the meantime.
     private bool IsNeeded(Waiter waiter) => waiter.Addresses.Exists(address => store.Find(address.Bucket)?.IsLoaded(address) != true);
 
-    // One that has found no room asks again, and is then refused as if too much waited.
+    // If there was no memory, the callback will call `TryLoad` again. The flag makes that call fail, as if too many inputs were waiting.
     private void End(Waiter waiter, ReadPacks job, PacksRead? read)
     {
         _waitingBytes -= waiter.Bytes;
@@ -167,7 +175,7 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
         }
     }
 
-    // A read may have been overtaken by a change.
+    // An entry may have been changed, deleted or loaded while it was being read, so each entry is checked before it is used.
     private void Take(ReadPacks job, PacksRead? read)
     {
         foreach (var address in (read?.Unreadable ?? job.Addresses).Where(static address => address.IsAlive))

@@ -3,25 +3,30 @@ using Swim.Core.Cells;
 namespace Swim.Core.Replication.Packs;
 
 /// <summary>
-/// Reads packs within the node's memory. Nobody knows the size of a pack before it is read, so a job first gets a small allowance. One that
-/// needs more waits here until that fits, and then runs again. Design: docs/internals/history.md.
+/// Keeps reads of archive entries within the node's memory, on behalf of <c>ArchiveLoader</c>. The size of an entry is unknown until it is
+/// read, so a job first runs with a small allowance. A job that needs more waits here until that much memory is available, and then runs
+/// again. See docs/internals/history.md.
 /// </summary>
 internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jobs)
 {
-    // Longer than a loaded pack stays, and than sealing needs to make room. Shorter than a command waits for its answer.
+    // This timeout is longer than a loaded entry stays in memory, and longer than archiving needs to free memory. It is shorter than a
+    // command's timeout.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
 
     private readonly List<Waiter> _line = [];
     private bool _isRunning;
     private long _lastReadTicks;
 
-    /// <summary>Runs one of so many jobs that share a buffer. Where its result <see cref="PacksRead.LacksRoom"/>, it may <see cref="Wait"/>.</summary>
+    /// <summary>
+    /// Runs a job with its share of the read buffer. If the result has <see cref="PacksRead.LacksRoom"/> set, the caller can retry with
+    /// <see cref="Wait"/>.
+    /// </summary>
     public void Try(ReadPacks job, int atOnce, Action<PacksRead?> then) =>
         jobs.Start(job with { RoomBytes = store.Commons.Shares.OfBuffer / atOnce }, then);
 
     /// <summary>
-    /// Runs the job once so many bytes fit. If no room comes, it tries nothing and says that it lacks room. <paramref name="isNeeded"/> is
-    /// asked before it begins, and where it is not, nothing is read.
+    /// Runs the job once the given number of bytes fits in memory. After a timeout, the callback gets a result that reports the lack of
+    /// memory. If <paramref name="isNeeded"/> returns false before the job starts, nothing is read.
     /// </summary>
     public void Wait(ReadPacks job, long bytes, Action<PacksRead?> then, Func<bool>? isNeeded = null)
     {
@@ -29,17 +34,19 @@ internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jo
         Tend();
     }
 
-    /// <summary>Counts packs that are in memory outside the buckets, or counts them no longer.</summary>
+    /// <summary>Counts memory for archived data that is held outside the buckets. A negative value releases it.</summary>
     public void Hold(long bytes) => store.Commons.HoldOutside(bytes);
 
-    /// <summary>Time has passed, or a job is done.</summary>
+    /// <summary>
+    /// Runs the next waiting job that fits, has timed out or is no longer needed. It is called on each tick and after each job.
+    /// </summary>
     public void Tend()
     {
         if (_isRunning) return;
         if (_line.FindIndex(waiter => !waiter.IsNeeded() || Fits(waiter) || HasTimedOut(waiter)) is not (>= 0 and var at)) return;
         var next = _line[at];
         _line.RemoveAt(at);
-        // Each gets its answer from a job, and so in a turn of its own.
+        // Even a waiter that reads nothing runs an empty job, so that its callback gets a turn of its own.
         if (!next.IsNeeded()) Run(new ReadPacks([], 0), 0, next.Then);
         else if (Fits(next)) Run(next.Job, next.Bytes, next.Then);
         else Run(new ReadPacks([], 0), 0, _ => next.Then(PacksRead.WithoutRoom(next.Bytes)));

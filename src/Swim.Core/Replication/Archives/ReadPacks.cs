@@ -3,18 +3,23 @@ using Swim.Core.Cells.Packs;
 
 namespace Swim.Core.Replication.Packs;
 
-/// <summary>Reads packs in order, until those that were wanted have <paramref name="BytesMax"/>.</summary>
+/// <summary>
+/// A job that the host runs on its reading thread. It reads archive entries from history files in order, until the wanted entries add up to
+/// <paramref name="BytesMax"/>.
+/// </summary>
 internal sealed record ReadPacks(IReadOnlyList<PackAddress> Addresses, long BytesMax) : HistoryJob<PacksRead>
 {
     public override HistoryLane Lane => HistoryLane.Reads;
 
-    /// <summary>A pack is wanted if one of its cells is. Null wants all. It runs on the reading thread.</summary>
+    /// <summary>
+    /// Selects cells. An entry is wanted if any of its cells is, and null selects all entries. The function runs on the reading thread.
+    /// </summary>
     public Func<Cell, bool>? IsWanted { get; init; }
 
-    /// <summary>The memory that the packs may take once they are loaded.</summary>
+    /// <summary>The maximum memory that the entries may take once they are loaded.</summary>
     public long RoomBytes { get; init; } = long.MaxValue;
 
-    // Whoever sets no limit needs all the packs at once.
+    // A caller that sets no limit needs all of the entries at once.
     private bool MayStopEarly => BytesMax < long.MaxValue;
 
     protected override PacksRead Work(HistoryDisk disk)
@@ -36,13 +41,16 @@ internal sealed record ReadPacks(IReadOnlyList<PackAddress> Addresses, long Byte
     }
 }
 
-/// <summary>What became of the first <see cref="Count"/> addresses.</summary>
+/// <summary>
+/// The result of a <c>ReadArchiveEntries</c> job. It covers the first <see cref="Count"/> addresses, each of which was read, unwanted or
+/// unreadable.
+/// </summary>
 internal sealed record PacksRead(List<Pack> Packs, List<PackAddress> Unwanted, List<PackAddress> Unreadable)
 {
-    /// <summary>The memory that the packs take once they are loaded, also where they had no room.</summary>
+    /// <summary>The memory that the entries take once they are loaded. It is also set if they didn't fit.</summary>
     public long HeldBytes { get; init; }
 
-    /// <summary>True where nothing was read for lack of memory. The first address then counts as passed over.</summary>
+    /// <summary>True if nothing was read, because the entries don't fit in memory. The first address then counts as skipped.</summary>
     public bool LacksRoom { get; init; }
 
     public int Count => LacksRoom ? 1 : Packs.Count + Unwanted.Count + Unreadable.Count;

@@ -5,12 +5,16 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Packs;
 
-/// <summary>Holds back frames with cells for sealed workflows until those are in memory. Nothing of such a frame is acknowledged.</summary>
+/// <summary>
+/// Defers incoming frames and messages that concern archived workflows, until those workflows have been loaded into memory. Nothing in a
+/// deferred frame is acknowledged.
+/// </summary>
 internal sealed class SealedArrivals(ReplicaCall call, CellStore store, PackLoads loads, IPackUser user)
 {
     /// <summary>
-    /// The cells that can be merged now, or null: then <paramref name="again"/> comes back later, unless too much waits. Where the context
-    /// <paramref name="isTrusted"/>, a sealed cell that it has seen is left out unread.
+    /// Returns the cells that can be merged now, or null if they must wait. In that case, the message from <paramref name="again"/> is
+    /// delivered later, unless too many messages are waiting. If <paramref name="isTrusted"/> is true, a cell whose write is already in the
+    /// bucket's context is dropped without loading its archive entry.
     /// </summary>
     public IReadOnlyList<Cell>? Pass(NodeId from, int number, IReadOnlyList<Cell> cells, bool isTrusted, Func<PeerMessage> again)
     {
@@ -24,8 +28,8 @@ internal sealed class SealedArrivals(ReplicaCall call, CellStore store, PackLoad
     }
 
     /// <summary>
-    /// True where the message is about sealed workflows: then it comes back later, or is dropped. Its sender repeats it until it is
-    /// answered.
+    /// Returns true if the message concerns archived workflows. It is then delivered again later, or dropped. Dropping is safe, because the
+    /// sender repeats the message until it gets a response.
     /// </summary>
     public bool HoldsBack(NodeId from, PeerMessage message, IEnumerable<WorkflowId> workflows)
     {

@@ -6,7 +6,10 @@ using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Agreement;
 
-/// <summary>Sends a planner's questions to the other owners, and counts their votes.</summary>
+/// <summary>
+/// Sends a planner's vote requests to the other owners of a workflow method's run, and counts their votes. Each request has a serial
+/// number, and a vote confirms all requests up to its serial. See <c>Proposer</c> for the protocol.
+/// </summary>
 internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp, Quorums quorums, Voter voter, Repairer repairer)
 {
     private static readonly TimeSpan RepeatMin = TimeSpan.FromMilliseconds(200);
@@ -14,17 +17,22 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
 
     private readonly SortedDictionary<WorkflowId, Leadership> _toAsk = [];
 
-    /// <summary>The owners are asked at the end of this turn.</summary>
+    /// <summary>
+    /// Schedules a request for the end of this turn, and sets the time of the next retry. Retries back off while there is no progress.
+    /// </summary>
     public void Ask(Leadership lead)
     {
         _toAsk[lead.Root.Id] = lead;
         lead.RepeatTicks = call.Now.Ticks + Math.Clamp(call.Now.Since(lead.ProgressTicks).Ticks / 2, RepeatMin.Ticks, RepeatMax.Ticks);
     }
 
-    /// <summary>As <see cref="Ask"/>, but the next repetition keeps its time.</summary>
+    /// <summary>Like <see cref="Ask"/>, but doesn't change the time of the next retry.</summary>
     public void AskAgain(Leadership lead) => _toAsk[lead.Root.Id] = lead;
 
-    /// <summary>Sends the questions. They have to follow the push of the turn's record.</summary>
+    /// <summary>
+    /// Sends the scheduled requests. It must be called after the turn's writes were pushed, so that each request arrives behind the writes
+    /// that it refers to.
+    /// </summary>
     public void Send()
     {
         if (_toAsk.Count == 0) return;
@@ -43,7 +51,9 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
         _toAsk.Clear();
     }
 
-    /// <summary>Returns the highest serial that a quorum has confirmed, or 0.</summary>
+    /// <summary>
+    /// Returns the highest serial that a quorum has confirmed, or 0. The quorum must include a voter that has caught up with earlier rings.
+    /// </summary>
     public long Count(Leadership lead)
     {
         var serials = new List<long>();
@@ -60,13 +70,13 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
         return size > serials.Count ? 0 : Math.Min(serials[^size], ofCaughtUp);
     }
 
-    /// <summary>Fetches what a new planner lacks from the owners that have voted for it.</summary>
+    /// <summary>Starts a repair with each owner that has voted for the new term but has writes that this node is still missing.</summary>
     public void Fetch(Leadership lead)
     {
         foreach (var owner in lead.Votes.Keys.Where(owner => VoteOf(lead, owner).Serial == 0)) repairer.Mend(owner, lead.Root.Bucket);
     }
 
-    /// <summary>Returns the home owners whose vote is missing, or could still become that of a node which has caught up.</summary>
+    /// <summary>Returns the home owners that haven't confirmed the latest request, or that hadn't caught up when they did.</summary>
     public IEnumerable<NodeId> Unconfirmed(Leadership lead) =>
         call.Placement.Map.HomeOwners(lead.Root.Bucket).ToArray().Where(owner => VoteOf(lead, owner) != (lead.Serial, true));
 
@@ -77,7 +87,8 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
         new RunCopy(lead.Root).Writes(store.Writer),
         IsRepeated: call.Now.Since(lead.ProgressTicks) >= RepeatMin);
 
-    // The planner's own vote needs no wait for its disk, since nothing that follows from it leaves the node before.
+    // The planner's own vote needn't wait for its disk, because nothing that follows from it leaves the node before the log is durable.
+    // While the term is being prepared, a peer's vote counts only once this node has all that the peer has of the run.
     private (long Serial, bool HasCaughtUp) VoteOf(Leadership lead, NodeId owner)
     {
         if (owner == call.Self) return voter.MayVoteIn(lead.Root.Bucket) ? (lead.Serial, catchUp.IsDone) : default;

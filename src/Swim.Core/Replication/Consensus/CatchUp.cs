@@ -7,12 +7,18 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Agreement;
 
 /// <summary>
-/// Says whether this node may vote. Quorums of two rings need not overlap. So after a start or a change of the ring, a node first repairs
-/// with the other members on that ring: then it has what was firm before, and they have stopped voting on the old one.
+/// Decides whether this node may vote on the journals of workflow methods. Quorums on two different rings need not overlap. So after a
+/// start or a ring change, a node first catches up by repairing with the other members on the new ring. It then has every entry that was
+/// committed before, and those members have stopped voting on the old ring.
 /// </summary>
+/// <remarks>
+/// The members that may have voted since this node last caught up are listed in its <c>VoterRoll</c>, which is stored in the log. See
+/// "Quorums of two rings" in docs/internals/workflow-methods.md.
+/// </remarks>
 internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repairer)
 {
-    // The saved list of members can be older than the log. A member that it lacks is heard of within this time, or has been forgotten.
+    // The saved member list can be older than the log, so the roll can name an unknown member. Such a member is either heard from within
+    // this time, or the cluster has forgotten it.
     private static readonly TimeSpan StrangerPatience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan HastenPeriod = TimeSpan.FromMilliseconds(200);
 
@@ -21,16 +27,21 @@ internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repair
     private long _startedTicks;
     private long _hastenTicks = long.MinValue;
 
-    /// <summary>It grows with each change of the ring.</summary>
+    /// <summary>A counter that increases with each change of the ring.</summary>
     public int RingCount { get; private set; }
 
-    /// <summary>True once this node has all that was firm on earlier rings. Every quorum needs one such voter.</summary>
+    /// <summary>
+    /// True once this node has every entry that was committed on earlier rings. Every quorum needs at least one such voter.
+    /// </summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>True once it is done, and for a new node that lacks only members whose past it cannot judge.</summary>
+    /// <summary>
+    /// True once this node has caught up. A new node may also vote earlier, if it is only waiting for members that can't have formed a
+    /// quorum as far as it knows.
+    /// </summary>
     public bool MayVote { get; private set; }
 
-    /// <summary>The members with which it still has to repair.</summary>
+    /// <summary>The members with which this node still has to repair.</summary>
     public IEnumerable<NodeId> Missing => IsDone ? [] : Uncopied.Select(static member => member.Id).Where(IsAwaited);
 
     private IEnumerable<(NodeId Id, int Owners)> Uncopied => store.Roll.Members.Where(member => !_copied.Contains(member.Id));
@@ -53,19 +64,25 @@ internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repair
 
         // A node whose disk was damaged or emptied may have lost its votes, so each other member may have the only copy.
         var mayHaveLostVotes = (isStart && store.IsDamaged) || (!store.Roll.HasCaughtUp && call.Placement.Epoch > 1);
+
+        // A member that has left since the last catch-up may have voted before it left.
         var unseen = store.Roll.HasCaughtUp ? call.Placement.LeftMembers.Except(store.Roll.Former) : [];
+
+        // Each member is recorded with the fewest owners that a bucket had in its time, which tells how small a quorum could be.
         var members = store.Roll.Members.Concat(call.Placement.OtherHolders.Concat(unseen).Select(id => (Id: id, mayHaveLostVotes ? 1 : Owners)));
         store.Keep(store.Roll with { Members = [.. members.Order().DistinctBy(static member => member.Id)] });
         Judge();
     }
 
-    /// <summary>A repair has brought all that the member held, while both used that ring.</summary>
+    /// <summary>Records that a repair has fetched everything that the peer stored, while both nodes used this ring.</summary>
     public void OnCopied(NodeId peer, ulong ring)
     {
         if (!IsDone && ring == _ring && _copied.Add(peer)) Judge();
     }
 
-    /// <summary>A vote is wanted, so the repairs do not wait for their usual turn.</summary>
+    /// <summary>
+    /// Starts the outstanding repairs now, because a vote is needed. They would otherwise wait for the background schedule.
+    /// </summary>
     public void Hasten()
     {
         if (IsDone || call.Now.Ticks < _hastenTicks) return;
@@ -87,7 +104,8 @@ internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repair
         ? store.System.Removals.Find(member) is null && call.Now.Since(_startedTicks) < StrangerPatience
         : !call.Placement.HasLeft(member);
 
-    // A member can be done without if it cannot have been a quorum, even together with all others that are missing or gone.
+    // A member can be skipped if it can't have been part of a quorum that this node doesn't know of. That is the case if all unrepaired
+    // members together, including those that are gone, are fewer than half of the owners.
     private void Judge()
     {
         var uncopied = Uncopied.ToList();

@@ -8,17 +8,18 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Agreement;
 
 /// <summary>
-/// Puts together the parts that give each run of a workflow method one history. Jobs and flows use none of them. Design:
-/// docs/internals/workflow-methods.md.
+/// The entry point of the consensus protocol that gives each run of a workflow method a single journal. It creates the components, routes
+/// their messages, and explains to users why a run is waiting for a quorum. Jobs and flows don't use consensus. See <c>Proposer</c> for the
+/// protocol, and docs/internals/workflow-methods.md.
 /// </summary>
 internal sealed class JournalAgreement
 {
-    /// <summary>The code of the refusal that a run's planner gives while too few of its owners are up.</summary>
+    /// <summary>The error code with which a run's planner rejects a change while too few of the run's owners are up.</summary>
     public const string NoQuorum = "NO_QUORUM";
 
     private const int NamedMax = 5;
 
-    // A confirmation that takes less time is not worth telling of.
+    // A run that has waited less than this for a confirmation isn't reported as stalled.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly ReplicaCall _call;
@@ -42,10 +43,13 @@ internal sealed class JournalAgreement
 
     public Proposer Proposer { get; }
 
-    /// <summary>The runs of this planner that have something to do, and wait for a quorum.</summary>
+    /// <summary>The runs that this node plans, that have work to do, and that are waiting for a quorum.</summary>
     public IEnumerable<WorkflowCells> Stalled => Proposer.Busy.Where(IsStalled).Select(static lead => lead.Root);
 
-    /// <summary>Says for whom a run has to wait, and what can be done. Returns null unless it lacks a quorum.</summary>
+    /// <summary>
+    /// Returns a message that says which members a run is waiting for and what the operator can do, or null if the run doesn't lack a
+    /// quorum.
+    /// </summary>
     public string? WhyStalled(WorkflowCells root)
     {
         var placement = _call.Placement;
@@ -60,7 +64,7 @@ internal sealed class JournalAgreement
                 + "They may be hard to reach, copying data, or short of memory or disk space.";
     }
 
-    /// <summary>Returns the refusal for a change of a run that lacks a quorum, or null.</summary>
+    /// <summary>Returns the rejection for a change to a run that lacks a quorum, or null.</summary>
     public Refused? WhyNotChange(WorkflowCells root) =>
         WhyStalled(root) is { } why ? new Refused(RefusalReason.Unavailable, NoQuorum, why) { RetryAfter = TimeSpan.FromSeconds(1) } : null;
 
@@ -76,14 +80,17 @@ internal sealed class JournalAgreement
         _quorums.OnCopied(peer);
     }
 
-    /// <summary>Where writes spread by gossip, a question overtakes them. So it is repeated when an owner has them.</summary>
+    /// <summary>
+    /// Repeats the bucket's vote requests when an owner has acknowledged its writes. That is needed only with gossip, where a request can
+    /// arrive before the writes that it refers to.
+    /// </summary>
     public void OnAcked(int bucket)
     {
         if (!_call.Gossips(bucket)) return;
         foreach (var lead in Proposer.BusyIn(bucket)) _ballots.AskAgain(lead);
     }
 
-    /// <summary>Takes the messages that concern it, and passes over any other.</summary>
+    /// <summary>Handles a consensus message or the start of a peer's repair, and ignores any other message.</summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
         if (message is TermAsks asks) _voter.OnAsks(from, asks);
@@ -91,7 +98,7 @@ internal sealed class JournalAgreement
         else if (message is RepairOpen { IsOfDrainingPartner: false }) _quorums.OnRepairOpened(from);
     }
 
-    /// <summary>The turn's record has been made and pushed.</summary>
+    /// <summary>Sends the turn's vote requests. It must be called after the turn's log record has been pushed.</summary>
     public void EndTurn() => _ballots.Send();
 
     private bool IsStalled(Leadership lead) => !_quorums.IsReachable(lead.Root.Bucket) || _call.Now.Since(lead.ProgressTicks) >= Patience;

@@ -4,59 +4,71 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Agreement;
 
+/// <summary>
+/// The stages through which a planner passes to lead the journal of one run. A term (a ballot, in Paxos) gives one planner the right to
+/// append entries.
+/// </summary>
 internal enum LeadershipStage : byte
 {
-    /// <summary>The planner has no term, and takes one when a quorum can be reached.</summary>
+    /// <summary>The planner has no term. It starts one when a quorum is reachable.</summary>
     Waiting,
 
-    /// <summary>It has written its term, and collects what a quorum has of the run.</summary>
+    /// <summary>The planner has written its term, and is fetching what a quorum has of the run. This is phase 1 of Paxos.</summary>
     Preparing,
 
-    /// <summary>It has appended an empty entry to the head, and waits until that is firm.</summary>
+    /// <summary>The planner has appended an empty entry after the journal's head, and waits until that entry is committed.</summary>
     Opening,
 
-    /// <summary>It may decide.</summary>
+    /// <summary>The planner may append decisions.</summary>
     Open,
 }
 
-/// <summary>How far a planner is with its term for one run.</summary>
+/// <summary>
+/// The in-memory state of this node's leadership of one workflow method run: its term, its last journal entry, and the votes received.
+/// <c>Proposer</c> changes it, and describes the protocol. Everything that needs a quorum's confirmation gets the next serial number, and
+/// serials are confirmed in order.
+/// </summary>
 internal sealed class Leadership(WorkflowCells root)
 {
+    /// <summary>The top-level cells of the run.</summary>
     public WorkflowCells Root => root;
 
     public LeadershipStage Stage { get; set; }
 
-    /// <summary>Its term. While it is waiting, this is the highest that it has heard of.</summary>
+    /// <summary>The planner's term. In the <c>Waiting</c> stage, it is the highest term that the planner has seen.</summary>
     public Term Term { get; set; }
 
-    /// <summary>The <see cref="CatchUp.RingCount"/> and the writer ID when it took the term. A change of either ends the term.</summary>
+    /// <summary>The <see cref="CatchUp.RingCount"/> and the writer ID at the start of the term. A change of either ends the term.</summary>
     public (int RingCount, ulong Writer) Basis { get; set; }
 
-    /// <summary>Its last entry in this term, or null.</summary>
+    /// <summary>The last entry that the planner has appended in this term, or null.</summary>
     public JournalEntry? Tail { get; set; }
 
-    /// <summary>The serial with which that entry becomes firm. It is null once it is.</summary>
+    /// <summary>The serial whose confirmation commits <c>Tail</c>. It is null if there is no uncommitted entry.</summary>
     public long? TailSerial { get; set; }
 
-    /// <summary>The serial of the last thing that is to be confirmed.</summary>
+    /// <summary>The serial of the latest request for confirmation.</summary>
     public long Serial { get; set; }
 
-    /// <summary>The serial up to which all is confirmed.</summary>
+    /// <summary>The highest serial that a quorum has confirmed. It never exceeds <c>Serial</c>.</summary>
     public long FirmSerial { get; set; }
 
-    /// <summary>The latest vote of each other owner.</summary>
+    /// <summary>The latest vote of each other owner in this term.</summary>
     public SortedList<NodeId, (TermVote Vote, bool HasCaughtUp)> Votes { get; } = [];
 
-    /// <summary>Each is told once whether its serial has become firm in time.</summary>
+    /// <summary>
+    /// The callers that wait for a confirmation, in the order of their serials. Each callback is invoked once, with true if its serial was
+    /// confirmed in time.
+    /// </summary>
     public Queue<(long Serial, long UntilTicks, Action<bool> Then)> Waiters { get; } = [];
 
-    /// <summary>When something was last confirmed, or nothing had to be.</summary>
+    /// <summary>The time of the latest confirmation, or the time when the run last became busy.</summary>
     public long ProgressTicks { get; set; }
 
-    /// <summary>When it asks again.</summary>
+    /// <summary>The time when the vote requests are sent again.</summary>
     public long RepeatTicks { get; set; }
 
-    /// <summary>It takes no term before this time, so that two planners do not keep outbidding each other.</summary>
+    /// <summary>No new term is started before this time, so that two planners don't keep outbidding each other.</summary>
     public long PausedUntilTicks { get; set; } = long.MinValue;
 
     /// <summary>The ID of the entry in which the method has finished, if this planner has appended one.</summary>
@@ -65,8 +77,10 @@ internal sealed class Leadership(WorkflowCells root)
     /// <summary>True while the waiters are being notified. A waiter may request another confirmation, which must not recurse.</summary>
     public bool IsNotifying { get; set; }
 
+    /// <summary>True if the term is open and nothing awaits confirmation.</summary>
     public bool IsIdle => Stage == LeadershipStage.Open && FirmSerial == Serial;
 
+    /// <summary>Gives up the term, and remembers the highest term seen, so that the next term outranks it.</summary>
     public void Resign(Term highest)
     {
         Stage = LeadershipStage.Waiting;

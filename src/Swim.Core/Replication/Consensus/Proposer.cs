@@ -6,7 +6,38 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Agreement;
 
-/// <summary>The planner's side of Multi-Paxos for each run: it takes terms, appends entries, and finds out when they are firm.</summary>
+/// <summary>
+/// The proposer of Multi-Paxos (Lamport 2001), which gives each run of a workflow method a single journal, even across restarts and
+/// partitions. It runs on the run's planner, where it starts terms, appends journal entries, and determines when they are committed. The
+/// run's home owners are the voters.
+/// </summary>
+/// <remarks>
+/// A term (a ballot, in Paxos) names the planner that may append. Terms and entries are ordinary cells that spread by push and repair, so
+/// the messages of this protocol only request confirmation. The head is the entry with the highest term, and then the highest number, that
+/// has arrived together with all its predecessors. <c>Advance</c> takes a run through these steps:
+/// <list type="number">
+/// <item><c>StartTerm</c> writes a term that is higher than any known term.</item>
+/// <item><c>VoteCollector.SendRequests</c> sends <c>TermAsks</c> behind the push. <c>Voter</c> responds with <c>TermVotes</c> once it has
+/// the planner's writes, or reports a higher term.</item>
+/// <item><c>OnVotes</c> records the votes. If a voter has writes that the planner is missing, <c>VoteCollector.FetchFromVoters</c> repairs
+/// with that voter.</item>
+/// <item>Once the planner has all that a quorum has, <c>OpenTerm</c> appends an empty entry after the head. Committing that entry opens the
+/// term. An empty journal without rivals for its key needs no such entry.</item>
+/// <item><c>Append</c> writes each decision as a further entry, and requests votes as in step 2. <c>Confirm</c> requests them for other
+/// writes, such as a claim or a signal.</item>
+/// <item>When <c>VoteCollector.HighestConfirmedSerial</c> shows a quorum, <c>AdvanceCommit</c> records the committed entry in a cell,
+/// notifies the waiting callers, and has the run planned again.</item>
+/// <item>A planner that sees a higher term calls <c>StepDown</c>, and starts another term only after a random pause.</item>
+/// </list>
+/// <para>The invariants are:</para>
+/// <list type="bullet">
+/// <item>An entry is committed only when a quorum has it on disk and knows no higher term. Only committed decisions take effect.</item>
+/// <item>A planner commits only entries of its own term, and has at most one uncommitted entry for each run.</item>
+/// <item>A new term starts from everything that a quorum has, so it includes every committed entry.</item>
+/// <item>Votes count only on the planner's ring, and a change of the ring or of the writer ID ends the term. Every quorum includes a voter
+/// that has caught up with earlier rings (<c>VoterCatchUp</c>).</item>
+/// </list>
+/// </remarks>
 internal sealed class Proposer(
     ReplicaCall call, CellStore store, CellWriter writes, CatchUp catchUp, Quorums quorums, Ballots ballots, Predicate<int> plans)
 {
@@ -14,38 +45,46 @@ internal sealed class Proposer(
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<WorkflowId, Leadership> _all = [];
+
+    // This set has the keys of `_leadershipByRun` that are waiting for a term or a confirmation.
     private readonly SortedSet<WorkflowId> _busy = [];
 
-    /// <summary>The runs that can go on, and that the planner has yet to look at.</summary>
+    /// <summary>The runs whose consensus state has changed, and that the planner must plan again.</summary>
     public Queue<WorkflowId> Woken { get; } = [];
 
-    /// <summary>The runs that wait for a term or a confirmation.</summary>
+    /// <summary>The runs that are waiting for a term or a confirmation.</summary>
     public IEnumerable<Leadership> Busy => _busy.Select(id => _all[id]);
 
     public IEnumerable<Leadership> BusyIn(int bucket) => _busy.InBucket(bucket).Select(id => _all[id]);
 
     public Leadership? FindBusy(WorkflowId run) => _busy.Contains(run) ? _all[run] : null;
 
-    /// <summary>Returns the open term of this node for a run. Otherwise it begins to take one, and the run is woken when it has it.</summary>
+    /// <summary>
+    /// Returns this node's open term for the run, and starts to acquire one if there is none. Returns null while that has to wait for
+    /// votes. The run is added to <c>RunsToReplan</c> when the term opens.
+    /// </summary>
     public Leadership? Lead(WorkflowCells root)
     {
         if (FindOpen(root) is { } open) return open;
         var lead = Engage(root);
 
-        // This confirmation wakes the run when a quorum can be reached again.
+        // The term is open, but no quorum is reachable. This confirmation wakes the run when a quorum is back.
         if (lead.IsIdle) Request(lead);
         Review(lead);
         return FindOpen(root);
     }
 
-    /// <summary>Returns the open term of this node for a run, and takes none.</summary>
+    /// <summary>Returns this node's open term for the run if a quorum is reachable, or else null. It doesn't start a term.</summary>
     public Leadership? FindOpen(WorkflowCells root) => TermOf(root) is not null && quorums.IsReachable(root.Bucket) ? _all[root.Id] : null;
 
-    /// <summary>Returns the term that this node has opened and still holds, even while it lacks a quorum.</summary>
+    /// <summary>Returns the term that this node has opened and still holds, even while no quorum is reachable, or else null.</summary>
     public Term? TermOf(WorkflowCells root) =>
         _all.TryGetValue(root.Id, out var lead) && lead.Root == root && lead.Stage == LeadershipStage.Open && HasTerm(lead) ? lead.Term : null;
 
-    /// <summary>Appends a decision or a retry in an open term whose entries are all firm. The chunks of its body have been written.</summary>
+    /// <summary>
+    /// Appends a decision or a retry to the journal. The term must be open, all earlier entries must be committed, and the chunks of the
+    /// body must already be written.
+    /// </summary>
     public void Append(Leadership lead, ulong id, Blob body, int? rewindsTo = null)
     {
         Invariant.Holds(lead is { Stage: LeadershipStage.Open, TailSerial: null }, "a decision follows a firm entry");
@@ -53,7 +92,10 @@ internal sealed class Proposer(
         Review(lead);
     }
 
-    /// <summary>Finds out whether every later planner will have all that this node has written of the run's tree so far.</summary>
+    /// <summary>
+    /// Asks a quorum to confirm everything that this node has written so far for the run and its children, so that every later planner will
+    /// have it. The callback gets true on success, and false after a timeout or if this node stops planning the run.
+    /// </summary>
     public void Confirm(WorkflowCells root, Action<bool> then)
     {
         var lead = Engage(root);
@@ -61,7 +103,9 @@ internal sealed class Proposer(
         Review(lead);
     }
 
-    /// <summary>The run has ended, or is gone.</summary>
+    /// <summary>
+    /// Discards the state of a run that has finished or was deleted, unless callers are still waiting for a confirmation.
+    /// </summary>
     public void Forget(WorkflowId run)
     {
         if (_all.TryGetValue(run, out var lead) && lead.Waiters.Count == 0) Drop(lead);
@@ -73,6 +117,8 @@ internal sealed class Proposer(
         foreach (var vote in votes.Votes)
         {
             if (FindBusy(vote.Run) is not { Stage: not LeadershipStage.Waiting } lead) continue;
+
+            // A vote for a serial that was never requested is ignored, and so is a vote that a later vote has overtaken.
             var isNews = vote.Serial <= lead.Serial && !(lead.Votes.TryGetValue(owner, out var known) && known.Vote.Serial > vote.Serial);
             if (vote.Term.CompareTo(lead.Term) > 0) GiveWay(lead, vote.Term);
             else if (vote.Term == lead.Term && isNews) lead.Votes[owner] = (vote, votes.HasCaughtUp);
@@ -81,14 +127,14 @@ internal sealed class Proposer(
         }
     }
 
-    /// <summary>This node may plan other runs than before.</summary>
+    /// <summary>Discards the state of the runs that this node no longer plans, and retries the other busy runs on the next tick.</summary>
     public void OnDutiesChanged()
     {
         foreach (var lead in _all.Values.Where(IsOver).OrderBy(static lead => lead.Root.Id).ToList()) Drop(lead);
         foreach (var lead in Busy) lead.RepeatTicks = call.Now.Ticks;
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Repeats the vote requests that are due, and fails the confirmations that have timed out.</summary>
     public void Tend()
     {
         if (_busy.Count == 0) return;
@@ -121,6 +167,7 @@ internal sealed class Proposer(
         return ++lead.Serial;
     }
 
+    // Takes the run through as many stages as its votes allow. With a single owner, all of them complete in one call.
     private void Review(Leadership lead)
     {
         if (IsOver(lead) || lead.Root.HasLostKey)
@@ -159,8 +206,9 @@ internal sealed class Proposer(
         Request(lead);
     }
 
-    // The head may be firm without anybody knowing. An entry of this term behind it makes it so, and outranks whatever is still hidden.
-    // Without a head, such an entry is needed only to settle which rival keeps the key.
+    // The head may have been committed without any node knowing that. An entry of this term after the head commits it for certain, and
+    // outranks any entry that this planner hasn't seen. If there is no head, such an entry is needed only to decide which of several runs
+    // with the same key keeps the key.
     private void OpenTerm(Leadership lead)
     {
         var method = lead.Root.Method!;
@@ -218,7 +266,7 @@ internal sealed class Proposer(
 
     private void MarkFirm(Leadership lead)
     {
-        // Each term has its own register, so that a fork leaves a trace of both branches.
+        // Each term has its own register, so that if the journal ever forks, both branches can be detected.
         writes.Write(new CellKey(lead.Root.Id, CellKind.FirmEntry, lead.Term.Key with { C = store.Writer }), FirmEntry.Encode(lead.Tail!));
         lead.TailSerial = null;
         lead.Stage = LeadershipStage.Open;

@@ -3,10 +3,15 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Agreement;
 
-/// <summary>Says how many home owners have to confirm a write: most of them, or one of two members while the other has stopped in order.</summary>
+/// <summary>
+/// Determines how many home owners must confirm a write to a workflow method's journal. Normally that is a majority. In a two-member
+/// cluster, one node is enough while its partner is shut down gracefully, so that runs continue during a deployment. See "One of two" in
+/// docs/internals/workflow-methods.md.
+/// </summary>
 internal sealed class Quorums(ReplicaCall call)
 {
-    // This node has all that this member may have decided alone, and the member has had no reason to go on alone since.
+    // This is set while this node has everything that its partner may have committed alone, and the partner has had no reason to act alone
+    // since.
     private NodeId? _repairedPartner;
 
     private bool IsAlone => call.Placement.Partner is { } partner
@@ -15,10 +20,13 @@ internal sealed class Quorums(ReplicaCall call)
 
     public int SizeOf(int bucket) => IsAlone ? 1 : (call.Placement.Map.HomeOwners(bucket).Length / 2) + 1;
 
-    /// <summary>True if enough home owners seem to be up.</summary>
+    /// <summary>Returns true if enough home owners appear to be up to form a quorum.</summary>
     public bool IsReachable(int bucket) => CountUp(bucket) >= SizeOf(bucket);
 
-    /// <summary>A node that drains looks stopped to its partner as soon as the two are cut off from each other.</summary>
+    /// <summary>
+    /// Requires a new repair if the partner has changed or this node is draining. A draining node looks shut down to its partner as soon as
+    /// they are disconnected, so the partner may then act alone.
+    /// </summary>
     public void OnPlacement()
     {
         if (call.Placement.IsDraining || call.Placement.Partner != _repairedPartner) _repairedPartner = null;
@@ -29,7 +37,10 @@ internal sealed class Quorums(ReplicaCall call)
         if (peer == call.Placement.Partner && !call.Placement.IsDraining && !call.Placement.IsDown(peer)) _repairedPartner = peer;
     }
 
-    /// <summary>A partner that has returned takes the answer to its repair for all that this node has decided alone.</summary>
+    /// <summary>
+    /// Stops acting alone when the partner returns and opens a repair. The partner assumes that the response contains everything that this
+    /// node has committed alone.
+    /// </summary>
     public void OnRepairOpened(NodeId peer)
     {
         if (peer == _repairedPartner && call.Placement.IsDown(peer)) _repairedPartner = null;

@@ -8,7 +8,11 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Agreement;
 
-/// <summary>What this node has of a run. Until the run has begun, its rivals for the key count as part of it, so that only one begins.</summary>
+/// <summary>
+/// A view of this node's replica of a workflow method run, with the values that consensus compares: the highest term, the journal's head
+/// and the writes seen. Several runs can be submitted with the same key, and are then rivals. Until one of them has a committed entry, they
+/// are treated as one run, so that only one can start.
+/// </summary>
 internal readonly struct RunCopy(WorkflowCells root)
 {
     private readonly WorkflowCells[] _contenders = root.HasFirmEntry
@@ -21,7 +25,7 @@ internal readonly struct RunCopy(WorkflowCells root)
 
     public bool HasRivals => _contenders.Length > 1;
 
-    /// <summary>True if a rival has the head. That may be firm, so only the rival may go on.</summary>
+    /// <summary>True if a rival has a higher head than this run. That head may be committed, so only the rival may continue.</summary>
     public bool IsOutranked => !HeadOf(root).IsAtLeast(_contenders.Max(static one => one.IsOpen || one.HasFirmEntry ? HeadOf(one) : default));
 
     public static Term TermOf(WorkflowCells run) => run.HasFirmEntry ? run.Method!.Chain.Term : new RunCopy(run).Term;
@@ -36,8 +40,8 @@ internal readonly struct RunCopy(WorkflowCells root)
         reader.ReadPairs(static (ref from) => new Dot(from.ReadUInt64(), from.ReadUInt64()));
 
     /// <summary>
-    /// Returns how far this node has seen each writer of the run. That is counted in the whole bucket, and so covers the children. Writes
-    /// of other nodes beyond a gap are left out, because repair may never close that gap.
+    /// Returns, for each writer of the run, the last write that this node has seen. Sequence numbers count per bucket, so the result also
+    /// covers the run's children. Other nodes' writes beyond a gap are left out, because repair may never close that gap.
     /// </summary>
     public List<Dot> Writes(ulong ownWriter)
     {
@@ -51,6 +55,10 @@ internal readonly struct RunCopy(WorkflowCells root)
         return [.. writers.Select(writer => new Dot(writer, writer == ownWriter ? seen.Highest(writer) : seen.SeenUpTo(writer)))];
     }
 
+    /// <summary>
+    /// Returns true if this replica's head is at least <c>head</c>, and it has seen each of these writes and all earlier writes of the same
+    /// writer.
+    /// </summary>
     public bool Has(EntryRank head, IReadOnlyList<Dot> writes)
     {
         var seen = root.Home!.Context;

@@ -6,12 +6,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Agreement;
 
-/// <summary>Asks an owner whether it has what a planner has of a run, and knows no higher term.</summary>
-/// <param name="Run">The top-level workflow.</param>
-/// <param name="Tail">The planner's term, with the number of its last entry in that term, or 0.</param>
-/// <param name="Serial">It grows with each thing that the planner wants confirmed in this term.</param>
-/// <param name="Writes">The writes of the bucket that the owner must have, each with all earlier ones of its writer.</param>
-/// <param name="IsRepeated">True if pushes have had their time, so that the owner has to fetch what it lacks.</param>
+/// <summary>
+/// A planner's request for a vote on one run. It asks an owner to confirm that it has the planner's writes and knows no higher term. See
+/// <c>Proposer</c> for the protocol.
+/// </summary>
+/// <param name="Run">The ID of the run.</param>
+/// <param name="Tail">The planner's term, and the number of its last entry in that term, or 0 if it has none.</param>
+/// <param name="Serial">A number that increases each time the planner needs something confirmed.</param>
+/// <param name="Writes">The writes in the bucket that the owner must have. Each stands for all earlier writes of its writer too.</param>
+/// <param name="IsRepeated">True if the push has had enough time to arrive, so that the owner must fetch whatever it is missing.</param>
 internal sealed record TermAsk(WorkflowId Run, EntryRank Tail, long Serial, IReadOnlyList<Dot> Writes, bool IsRepeated)
 {
     private const int Fields = 7;
@@ -31,12 +34,14 @@ internal sealed record TermAsk(WorkflowId Run, EntryRank Tail, long Serial, IRea
         static (ref from) => new TermAsk(from.ReadId(), EntryRank.Read(ref from), from.ReadCount(), RunCopy.ReadWrites(ref from), from.ReadBoolean()));
 }
 
-/// <summary>Confirms a <see cref="TermAsk"/>, or refuses it by naming a higher term.</summary>
-/// <param name="Run">The top-level workflow.</param>
+/// <summary>
+/// An owner's response to a <see cref="TermAsk"/>. It either confirms the request, or rejects it by reporting a higher term.
+/// </summary>
+/// <param name="Run">The ID of the run.</param>
 /// <param name="Term">The highest term that the owner knows.</param>
-/// <param name="Serial">That of the question, or 0 in a refusal.</param>
-/// <param name="Head">The owner's head.</param>
-/// <param name="Writes">What the owner has of the run. A new planner fetches that first.</param>
+/// <param name="Serial">The serial of the request, or 0 in a rejection.</param>
+/// <param name="Head">The rank of the head of the owner's journal.</param>
+/// <param name="Writes">The writes that the owner has for the run. A new planner must fetch them before the vote counts.</param>
 internal sealed record TermVote(WorkflowId Run, Term Term, long Serial, EntryRank Head, IReadOnlyList<Dot> Writes)
 {
     private const int Fields = 8;
@@ -56,7 +61,10 @@ internal sealed record TermVote(WorkflowId Run, Term Term, long Serial, EntryRan
         static (ref from) => new TermVote(from.ReadId(), Term.Read(ref from), from.ReadCount(), EntryRank.Read(ref from), RunCopy.ReadWrites(ref from)));
 }
 
-/// <summary>The questions of one turn to one owner. They follow the turn's push, and count only on the ring with this fingerprint.</summary>
+/// <summary>
+/// All vote requests that one turn sends to one owner. They follow the turn's push, and are valid only on the ring whose fingerprint is
+/// <c>Ring</c>.
+/// </summary>
 internal sealed record TermAsks(ulong Ring, IReadOnlyList<TermAsk> Asks) : PeerMessage
 {
     public const int CountMax = 512;
@@ -73,7 +81,10 @@ internal sealed record TermAsks(ulong Ring, IReadOnlyList<TermAsk> Asks) : PeerM
     internal override bool JoinsTurn => true;
 }
 
-/// <summary>The answers to those <see cref="TermAsks"/> that an owner can answer now.</summary>
+/// <summary>
+/// The votes for those <see cref="TermAsks"/> that the owner can answer now. <c>HasCaughtUp</c> says whether the owner has every entry that
+/// was committed on earlier rings.
+/// </summary>
 internal sealed record TermVotes(ulong Ring, bool HasCaughtUp, IReadOnlyList<TermVote> Votes) : PeerMessage
 {
     public static WireForm<TermVotes> Form => new(

@@ -6,7 +6,11 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Agreement;
 
-/// <summary>Answers the planners of workflow methods. It keeps nothing: terms and entries are cells, and its answers wait for the disk.</summary>
+/// <summary>
+/// The acceptor of the consensus protocol for workflow method journals (see <c>Proposer</c>). It runs on each home owner, and responds to a
+/// planner's vote requests. It has no state of its own: terms and entries are cells, and the kernel sends a vote only after those cells are
+/// on disk.
+/// </summary>
 internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, Repairer repairer, Predicate<int> isComplete)
 {
     public bool MayVoteIn(int bucket) => catchUp.MayVote && call.Placement.Map.IsHomeOwner(bucket, call.Self) && isComplete(bucket);
@@ -28,6 +32,10 @@ internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, 
         return vote;
     }
 
+    /// <summary>
+    /// Returns a rejection if a higher term is known, a confirmation if all requested writes are here, or null if some are missing. Before
+    /// the term's first entry, the vote also lists this node's writes for the planner to fetch.
+    /// </summary>
     private TermVote? VoteOn(WorkflowCells root, TermAsk ask)
     {
         using var holding = root.TakeInHand();

@@ -6,23 +6,24 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// The children that a node holds from an earlier use of a key, beside the later use. All is decided by cells alone, so that owners with
-/// the same cells agree whatever they have derived before.
+/// Identifies child workflows that are left over from an earlier use of a key. After a workflow is deleted, its key can be used again, and
+/// the new workflow and its children get the same IDs. The checks depend only on cells, so that owners with the same cells agree, whatever
+/// state they have derived before.
 /// </summary>
 internal static class EarlierChildren
 {
-    /// <summary>True for a child that is older than its top-level workflow by more than the grace period.</summary>
+    /// <summary>Returns true if the child is older than its top-level workflow by more than the grace period.</summary>
     public static bool Has(ReplicaCall call, WorkflowCells child)
     {
         if (!child.MayHave(CellKind.Lineage)) return false;
         var freeFromMs = child.Created.PhysicalMs + (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
         if (freeFromMs >= call.Now.WallMs || child.Created < WriterId.TimeOf(0)) return false;
-        // A root from the future shows a wrong clock, and no later use.
+        // A root with a timestamp in the future indicates a wrong clock, not a later use.
         return NamedRootOf(child) is { } id && KeyedRootOf(child.Home!, id) is { Created.PhysicalMs: var rootMs }
             && rootMs > freeFromMs && rootMs <= call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
     }
 
-    /// <summary>Gives the top-level workflow of a workflow, or null if that is unknown or has no key.</summary>
+    /// <summary>Returns the top-level workflow of a workflow, or null if it is unknown or has no key.</summary>
     public static WorkflowCells? KeyedRootOf(Bucket bucket, WorkflowId id)
     {
         if (id.Content == ScheduleCommand.Content || bucket.Find(id) is not { Submission: not null } cells) return null;
@@ -30,7 +31,7 @@ internal static class EarlierChildren
         return root is { Submission.Key.Length: > 0 } ? root : null;
     }
 
-    /// <summary>Quarantines children of one bucket.</summary>
+    /// <summary>Quarantines the children, which must all be in one bucket.</summary>
     public static void SetAside(ReplicaCall call, CellStore store, List<WorkflowCells> children)
     {
         if (children.Count == 0) return;

@@ -7,18 +7,27 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Keeps the uses of a key apart. They have the same IDs, so the cells of a deleted workflow would make the tasks of a later one look
-/// finished. The node with the later use passes over those cells and marks their writes as seen. From that, a node with the earlier use
-/// learns that it was deleted. Design: docs/internals/state.md.
+/// Keeps successive uses of the same key from being merged. After a workflow is deleted, its key can be used again, and the new workflow
+/// gets the same ID. Old cells from a replica that missed the deletion would then make the new workflow's tasks look finished.
+/// <c>LowWaterMarkCheck</c> passes each received frame through this filter.
 /// </summary>
+/// <remarks>
+/// A node that has the later use skips the cells of the earlier use, and marks their writes as seen. A node that still has the earlier use
+/// concludes from this that its workflow was deleted, and quarantines it. The uses are told apart by their age, because a key stays
+/// reserved for the grace period after a deletion. See "A key can be reused after deletion" in docs/internals/state.md.
+/// </remarks>
 internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<NodeId> hasCopiedFrom)
 {
-    // For each sender and bucket, this has the earlier use with which the last page ended. Its rest comes on the next one.
+    // If a sender's latest repair page ended within a workflow of an earlier use, this has that workflow's ID. The rest of its cells arrive
+    // with the next page, without the definition.
     private readonly Dictionary<(NodeId Sender, int Bucket), WorkflowId> _split = [];
 
     private long GraceMs => (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
 
-    /// <summary>Quarantines the workflows that a frame replaces, and gives it without the cells of those that are replaced here.</summary>
+    /// <summary>
+    /// Quarantines the local workflows that the frame replaces with a later use. Returns the frame without the cells whose workflow is
+    /// replaced by a later use here.
+    /// </summary>
     public DeltaFrame Separate(NodeId sender, Bucket bucket, DeltaFrame frame, DotContext? theirs)
     {
         if (theirs is not null) SetAsideReplaced(bucket, frame, theirs);
@@ -33,11 +42,11 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
         return frame;
     }
 
-    /// <summary>True where this node holds a later use in the place of another node's workflow.</summary>
+    /// <summary>Returns true if this node has a later use of the key of the sender's workflow.</summary>
     public bool IsReplaced(NodeId sender, Bucket bucket, OldWorkflow workflow) =>
         LaterUse(bucket, workflow.Id, workflow.Created) is { } later && WasKnown(sender, bucket, workflow.Created, later);
 
-    /// <summary>Gives the children of these deleted workflows whose own tombstones have not been written here yet.</summary>
+    /// <summary>Returns the children of these deleted workflows that have no tombstone here yet.</summary>
     public static List<WorkflowCells> ChildrenLeftOf(Bucket bucket, List<WorkflowId> deleted)
     {
         if (deleted.Count == 0) return [];
@@ -52,15 +61,17 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
             .SelectMany(cells => KeptOf(sender, bucket, cells, frame)).ToList();
         if (kept.Count == frame.Cells.Count) return frame;
 
-        // Earlier children that other frames bring lie below the mark from now on.
+        // Setting a low-water mark ensures that children of the earlier use are rejected when other frames bring them.
         if (bucket.Forgotten.Floor == HlcTimestamp.Zero && KnownUntil(sender, bucket) is var horizon && horizon != HlcTimestamp.Zero)
             store.Forget(new Forgetting(bucket.Number, horizon, [], []));
 
-        // The sender may be of a cluster that is joining, which only a whole exchange shows. Until then nothing counts as seen.
+        // The sender may belong to another cluster that is joining this one, which only a complete exchange reveals. Until then, no write
+        // counts as seen.
         return hasCopiedFrom(sender) ? frame with { Cells = kept } : DeltaFrame.Repair(bucket.Number, kept, null);
     }
 
-    // A sender gives way only where it has an earlier definition. Without one, the owners would differ for ever.
+    // In a repair, cells are skipped only if the sender has the earlier definition. A sender without it would never quarantine its cells,
+    // and the replicas would differ forever.
     private IEnumerable<Cell> KeptOf(NodeId sender, Bucket bucket, IGrouping<WorkflowId, Cell> cells, DeltaFrame frame)
     {
         var id = RootOf(cells);
@@ -81,27 +92,32 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
     private static WorkflowId OwnOrRootOf(Cell cell) =>
         cell.Key.Kind == CellKind.Lineage ? CellPayloads.Read(cell, Lineage.Read).Root : cell.Key.Workflow;
 
-    // An old write that this node has never had is of the same use: the submission was repeated during a long partition.
+    // An old cell belongs to an earlier use only if this node has seen its write, or would have seen it. Otherwise it belongs to the same
+    // use, whose submission was repeated during a long partition.
     private bool IsReplaced(NodeId sender, Bucket bucket, WorkflowId id, Cell cell) =>
         cell.Key.Kind != CellKind.Tombstone && LaterUse(bucket, id, cell.Timestamp) is { } later && !IsRestamped(bucket, cell)
         && (bucket.Context.Contains(cell.Dot) || WasKnown(sender, bucket, cell.Timestamp, later));
 
+    // The same write is stored here with another timestamp, because an operator has moved timestamps back.
     private static bool IsRestamped(Bucket bucket, Cell cell) =>
         bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.Dot == cell.Dot;
 
-    // A stamp from before the first writer ID is false. No use of a key was deleted there, so its sender would never give way.
+    // A timestamp from before the first possible writer ID is invalid. No use of a key was deleted at that time, so the sender would never
+    // quarantine its cells.
     private WorkflowCells? LaterUse(Bucket bucket, WorkflowId id, HlcTimestamp written) =>
         EarlierChildren.KeyedRootOf(bucket, id) is { } root
         && IsGraceAfter(root.Created, written) && written >= WriterId.TimeOf(0)
             ? root
             : null;
 
-    // Two clusters that have joined since may each have used the key.
+    // Returns true if this node had received every write of that age. That doesn't hold if two clusters have joined since, because each may
+    // have used the key.
     private bool WasKnown(NodeId sender, Bucket bucket, HlcTimestamp written, WorkflowCells later) =>
         written < KnownUntil(sender, bucket)
         && !store.System.Origins.HasJoinAfter(HlcTimestamp.From(later.Created.PhysicalMs - GraceMs, 0));
 
-    // A new owner may have no low-water mark, but its horizon says as much of the members that it knows.
+    // Returns the time before which this node has seen all of the sender's writes. A new owner may have no low-water mark, but its horizon
+    // gives the same guarantee for the members that it knows.
     private HlcTimestamp KnownUntil(NodeId sender, Bucket bucket)
     {
         var floor = store.System.Origins.FloorOf(bucket);
@@ -109,10 +125,11 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
         return hasHorizon && store.Writers.Horizon > floor ? store.Writers.Horizon : floor;
     }
 
-    // A key stays taken for the grace period after its workflow was deleted.
+    // A key stays reserved for the grace period after its workflow was deleted.
     private bool IsGraceAfter(HlcTimestamp later, HlcTimestamp earlier) => later.PhysicalMs - earlier.PhysicalMs > GraceMs;
 
-    // The first submission wins every merge. So a sender that has seen this node's and has a later one has deleted the workflow in between.
+    // The earliest submission wins every merge. So if a sender has seen this node's submission but stores a later one, it must have deleted
+    // the workflow in between.
     private void SetAsideReplaced(Bucket bucket, DeltaFrame frame, DotContext theirs)
     {
         if (bucket.Forgotten.Aside.Count > 0 && frame.Cells.Count > 0) ResumeInterrupted(bucket, frame);
@@ -125,7 +142,8 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
             && own.Dot != cell.Dot && theirs.Contains(own.Dot) && IsGraceAfter(cell.Timestamp, own.Timestamp);
     }
 
-    // A child that came before its root may prove older than that. Other owners pass over it, so keeping it would part them for ever.
+    // A child that arrived before its root can turn out to be older than the root. Other owners skip such a child, so keeping it would make
+    // the replicas differ forever.
     private void SetAsideEarlierChildren(Bucket bucket, DotContext theirs)
     {
         if (!theirs.SameAs(bucket.Context)) return;
@@ -134,8 +152,8 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
         EarlierChildren.SetAside(call, store, [.. earlier.Take(GarbageCollector.CollectsMax)]);
     }
 
-    // Cells of the later use may have come before its definition. A child that has no others stays, and is planned anew under the later
-    // root. Of the rest a page is stored again, and repair has to find any more.
+    // Cells of the later use may have arrived before its definition. A child that has only such cells stays, and is planned again under the
+    // later root. Other cells of the later use are stored again if they fit in one page. Otherwise repair must find them.
     private void SetAside(Bucket bucket, Cell definition)
     {
         var tree = bucket.Workflows.Where(cells => cells.RootId == definition.Key.Workflow).ToList();
@@ -151,7 +169,8 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
         bool IsLater(Cell cell) => cell.Timestamp >= definition.Timestamp;
     }
 
-    // Quarantining ends a log record, so a crash can leave cells of the later use in quarantine. They return when its definition does.
+    // Quarantining ends a log record, so a crash can leave cells of the later use in quarantine. They are restored when the later
+    // definition arrives again.
     private void ResumeInterrupted(Bucket bucket, DeltaFrame frame)
     {
         var trees = bucket.Forgotten.Aside.GroupBy(static cell => cell.Key.Workflow).ToLookup(RootOf);

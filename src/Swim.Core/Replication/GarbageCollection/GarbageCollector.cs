@@ -13,18 +13,44 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Forgets workflows without bringing them back. Who plans a bucket collects what has ended and is older than its retention: a tombstone
-/// takes the place of its cells. A home owner drops a tombstone once all home owners have it and everything as old is known here, and
-/// raises the bucket's floor with it. Goes round all buckets again and again, a few at a time. Design: docs/internals/state.md.
+/// Deletes expired workflows in a way that keeps them from coming back. Replicas only merge, so simply dropping a workflow would let any
+/// other replica restore it. The collector visits all buckets in a continuous round, a few on each tick. See "Deletion" in
+/// docs/internals/state.md.
 /// </summary>
+/// <remarks>
+/// The protocol has these steps:
+/// <list type="number">
+/// <item>Each completed repair advances this node's <c>Horizon</c> (<c>OnRepairCompleted</c>). The horizon is the time up to which this
+/// node has received everything that any member stored.</item>
+/// <item>On the planner, <c>Collect</c> finds the workflows that have finished and outlived their retention (<c>IsDue</c>).
+/// <c>CollectWorkflow</c> writes a tombstone, which replaces all cells of the workflow. Children follow after their parent.</item>
+/// <item>The tombstone spreads like any cell, by push and repair. An owner that receives cells of the deleted workflow responds with the
+/// tombstone (<c>LowWaterMarkCheck</c>).</item>
+/// <item>On each home owner, <c>PurgeTombstones</c> drops a tombstone once it is older than the horizon and all home owners have it. It
+/// also raises the bucket's low-water mark to the horizon.</item>
+/// <item>From then on, <c>LowWaterMarkCheck</c> rejects unknown workflows that were submitted before the mark, and sends
+/// <c>WorkflowsRefused</c>. A node whose workflow is rejected by all other owners quarantines it (<c>RefusalTracker</c>).</item>
+/// <item>In the same round, <c>WriterRetirement</c> removes obsolete writer IDs from the causal contexts, and <c>OriginWriter</c> records
+/// what is needed to detect a join of two clusters.</item>
+/// </list>
+/// <para>The invariants are:</para>
+/// <list type="bullet">
+/// <item>A top-level workflow is collected only if it has finished, its last write is older than the horizon, and every home owner has the
+/// same cells. So no member can still be working on it.</item>
+/// <item>The horizon lags by at least the grace period, and waits for every member that hasn't left, even if it is down.</item>
+/// <item>A tombstone is dropped in the same log record that raises the low-water mark, so one of the two always keeps the workflow
+/// out.</item>
+/// <item>Nothing is collected while the cluster is paused after a restore, or before this node is ready.</item>
+/// </list>
+/// </remarks>
 internal sealed class GarbageCollector(
     ReplicaCall call, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement,
     OriginWriter origins)
 {
-    /// <summary>Workflows collected in one call.</summary>
+    /// <summary>The maximum number of workflows that the regular round collects in one tick.</summary>
     public const int CollectsMax = 128;
 
-    // The same for the buckets that were hastened: ten calls a second delete more than a node can run.
+    // This is the same limit for expedited buckets. At ten ticks per second, it deletes faster than a node can run workflows.
     private const int HastenedCollectsMax = 1_024;
 
     private const int RoundsPerRetention = 64;
@@ -40,29 +66,30 @@ internal sealed class GarbageCollector(
     private int _next;
     private bool _lags;
 
-    /// <summary>Workflows collected here since the start.</summary>
+    /// <summary>The number of workflows that this node has collected since startup.</summary>
     public long CollectedCount { get; private set; }
 
-    /// <summary>Tombstones held.</summary>
+    /// <summary>The number of tombstones that this node stores.</summary>
     public int TombstoneCount => store.Buckets.Sum(static bucket => bucket.TombstoneCount);
 
     public Horizon Horizon => _horizon;
 
     private ClusterOrigins Origins => store.System.Origins;
 
-    /// <summary>How long it takes to go round all buckets.</summary>
+    /// <summary>The time that one round over all buckets takes.</summary>
     public TimeSpan RoundTime =>
         new(Math.Clamp(call.Settings.Forgetting.Retention.Ticks / RoundsPerRetention, RoundMin.Ticks, RoundMax.Ticks));
 
-    /// <summary>True until it has looked at all buckets that were hastened.</summary>
+    /// <summary>True until all expedited buckets have been visited.</summary>
     public bool IsHastened => _hastened.Count > 0;
 
     /// <summary>
-    /// How far that up to which this node has heard everything lies behind now: G at best. Counts from the start until everybody was heard once.
+    /// How far the horizon is behind the current time. It is at least the grace period. Until every member has been repaired with once, it
+    /// grows from the start of the node.
     /// </summary>
     public TimeSpan Lag { get; private set; }
 
-    /// <summary>The members changed.</summary>
+    /// <summary>Handles a change of the members or the ring.</summary>
     public void OnPlacement()
     {
         if (_startedMs == 0) (_startedMs, _lastTicks) = (call.Now.WallMs, call.Now.Ticks);
@@ -72,10 +99,13 @@ internal sealed class GarbageCollector(
         store.Writers.NoteLeft(call.Placement.LeftMembers, call.Now.WallMs);
     }
 
-    /// <summary>An exchange has brought all that the peer held then.</summary>
+    /// <summary>Records that an exchange has fetched everything that the peer stored at the given time.</summary>
     public void OnHeard(NodeId peer, ulong ring, long heardMs) => _horizon.OnExchanged(peer, ring, heardMs);
 
-    /// <summary>Another node has a mark in the bucket. An owner without one would accept what was deleted before it came.</summary>
+    /// <summary>
+    /// Remembers another node's low-water mark for a bucket that has none here. Without a mark, this node would accept workflows that were
+    /// deleted before it became an owner.
+    /// </summary>
     public void OnFloorOffered(int bucket, HlcTimestamp floor)
     {
         if (floor == HlcTimestamp.Zero || bucket == Buckets.System) return;
@@ -83,7 +113,8 @@ internal sealed class GarbageCollector(
     }
 
     /// <summary>
-    /// A new owner has copied a bucket. It takes the sender's mark with it, since it gets no horizon of its own while a member is down.
+    /// Adopts the sender's low-water mark after this node, as a new owner, has copied the bucket. It can't wait for a horizon of its own,
+    /// because it gets none while any member is down.
     /// </summary>
     public void OnCopied(int number, HlcTimestamp floor, DotContext theirs)
     {
@@ -94,17 +125,19 @@ internal sealed class GarbageCollector(
         store.Forget(new Forgetting(number, floor, [], []));
     }
 
-    /// <summary>This node has lost some of what it had heard.</summary>
+    /// <summary>Resets the horizon, because this node has lost data that earlier repairs delivered.</summary>
     public void ForgetHorizon()
     {
         _horizon.Forget();
         store.Writers.Horizon = _horizon.Value;
     }
 
-    /// <summary>Something of the bucket may be due, and is in memory only for a moment.</summary>
+    /// <summary>
+    /// Visits the bucket ahead of the regular round, because it may have expired workflows that are in memory only briefly.
+    /// </summary>
     public void Hasten(int bucket) => _hastened.Add(bucket);
 
-    /// <summary>Time has passed: looks at the next few buckets.</summary>
+    /// <summary>Updates the horizon, and visits the expedited buckets and the next few buckets of the round.</summary>
     public void Tend(Func<int, bool> isComplete)
     {
         if (!readiness.IsReady) return;
@@ -135,7 +168,7 @@ internal sealed class GarbageCollector(
         }
     }
 
-    // It stays on a bucket until nothing is due there: children become due with the tombstones of their parents.
+    // The loop stays on a bucket until nothing is due there, because a parent's tombstone makes its children due.
     private void TendHastened(HlcTimestamp horizon, Func<int, bool> isComplete)
     {
         for (var left = HastenedCollectsMax; left > 0 && IsHastened;)
@@ -151,7 +184,7 @@ internal sealed class GarbageCollector(
         }
     }
 
-    // The other's mark may be wrong, so it counts only up to this node's own horizon.
+    // Another node's mark may be wrong, so it is adopted only up to this node's own horizon.
     private void InheritFloors(HlcTimestamp horizon)
     {
         foreach (var (bucket, floor) in _offeredFloors.Take(CollectsMax).ToList())
@@ -164,6 +197,7 @@ internal sealed class GarbageCollector(
         }
     }
 
+    // Returns the number of buckets to visit now, so that a full round takes `RoundTime`.
     private int Looks()
     {
         var looks = (long)Buckets.Count * call.Now.Since(_lastTicks).Ticks / RoundTime.Ticks;
@@ -174,7 +208,8 @@ internal sealed class GarbageCollector(
     private void Watch(HlcTimestamp horizon)
     {
         var grace = call.Settings.Forgetting.Grace;
-        // After a change of the ring there is no horizon until everybody was heard again, which does not mean that anybody is away.
+        // After a ring change there is no horizon until every member has been repaired with again. That doesn't mean that a member is
+        // unreachable, so the previous horizon is used.
         if (horizon != HlcTimestamp.Zero) _lastHorizonMs = horizon.PhysicalMs;
         var since = Math.Max(_lastHorizonMs, _startedMs - (long)grace.TotalMilliseconds);
         Lag = TimeSpan.FromMilliseconds(call.Now.WallMs - since);
@@ -195,7 +230,8 @@ internal sealed class GarbageCollector(
         return due.Count;
     }
 
-    // A chain's first run stays while the newest exists. A write restarts its retention, so that it isn't loaded in every round.
+    // The first run of a chain (continue-as-new) must stay while the newest run exists. A write restarts its retention, so that it isn't
+    // loaded in every round.
     private void Renew(WorkflowCells first) =>
         writes.Write(new CellKey(first.Id, CellKind.Successor, SuccessorLink.Newest), first.NewestRun!.Encode());
 
@@ -207,20 +243,21 @@ internal sealed class GarbageCollector(
         CollectedCount++;
     }
 
-    // The tombstone has the timestamp of the deletion, so that it loses against exactly the saves that the deletion loses against.
+    // The tombstone gets the timestamp of the schedule's deletion, so that it loses against exactly the same saves as that deletion does.
     private void CollectSchedule(WorkflowCells cells)
     {
         var tombstone = new TombstoneValue(ScheduleVersions.SavedAt(cells), WorkflowState.Cancelled);
         writes.Write(tombstone.Created, new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
     }
 
-    // After a rollback, a node of release 0.5 would let the tombstone delete the next schedule of that name.
+    // The language level is checked because, after a downgrade, a node of release 0.5 would let the tombstone delete the next schedule of
+    // that name.
     private bool IsScheduleDue(WorkflowCells cells, HlcTimestamp horizon) =>
         store.System.Level.Value >= LanguageLevel.OfJobControl && !ScheduleVersions.Exists(cells) && cells.Submission is not null
         && cells.All.Max(static cell => cell.Timestamp) < horizon && acks.IsEverywhere(cells.Bucket, cells.Version);
 
-    // By the stamps of its cells alone, and by the slowest clock: whoever looks finds the same. And only what nobody can still be at work
-    // on: all that anybody wrote up to its end is known here, and every home owner holds the same.
+    // The decision uses only the cells' timestamps and the slowest member's clock, so every planner reaches the same result. A workflow is
+    // due only if no node can still be working on it: every write up to its last is known here, and every home owner has the same cells.
     private bool IsDue(WorkflowCells cells, HlcTimestamp horizon)
     {
         if (ScheduleVersions.IsSchedule(cells.Id)) return IsScheduleDue(cells, horizon);
@@ -229,13 +266,13 @@ internal sealed class GarbageCollector(
         var nowMs = _horizon.SlowestMs;
         var ageMs = nowMs - cells.Created.PhysicalMs;
         if (ageMs <= 2 * call.Settings.Forgetting.Grace.TotalMilliseconds || cells.Submission is null) return false;
-        // Most are too young, and that shows without deriving their states.
+        // Most workflows are too young, and this check shows that without deriving their state.
         var retentionMs = (cells.Definition?.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds;
         if (ageMs <= retentionMs) return false;
         if (DerivedRun.Of(cells).Summary is not { Outcome: var outcome } || !outcome.IsTerminal()) return false;
         retentionMs = (cells.Definition!.Retention ?? call.Settings.Forgetting.RetentionOf(outcome)).TotalMilliseconds;
         if (ageMs <= retentionMs || cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
-        // It is the only record of a debt.
+        // The workflow is the only record of a compensation that has failed.
         if (run.Effects?.Debts.Failed > 0) return false;
         if (cells.IsHaltedByFork) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
@@ -243,11 +280,12 @@ internal sealed class GarbageCollector(
         return last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version);
     }
 
-    // A child goes after its parent. One whose parent is unknown may have come first, unless all that is as old is known.
+    // A child is collected after its parent. If the parent is unknown, the child may just have arrived first, unless it is older than the
+    // low-water mark.
     private bool IsOrphan(WorkflowCells child, WorkflowId parent) => child is { Submission: not null, Home: { } bucket }
         && (bucket.Forgotten.Find(parent) is not null || (bucket.Find(parent) is null && child.Created < Origins.FloorOf(bucket)));
 
-    // A mark from before a join counts again once all that the join has brought is known here.
+    // A mark from before two clusters joined is suspended. It is raised and applies again once the horizon has passed the join.
     private void RenewFloor(Bucket bucket, HlcTimestamp horizon)
     {
         var floor = bucket.Forgotten.Floor;
@@ -255,7 +293,9 @@ internal sealed class GarbageCollector(
         if (call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) store.Forget(new Forgetting(bucket.Number, horizon, [], []));
     }
 
-    // Damage has taken their only definition, or it would be here by now. Owners with a mark never take them, and so would always differ.
+    // A fragment is a workflow without a definition. If it is older than the horizon, the definition would have arrived by now, so disk
+    // damage has destroyed its only copy. Owners with a mark never accept such cells, so keeping them would make the replicas differ
+    // forever.
     private void SetAsideFragments(Bucket bucket, HlcTimestamp horizon)
     {
         if (!call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
@@ -277,12 +317,13 @@ internal sealed class GarbageCollector(
         var dropped = bucket.Forgotten.Tombstones
             .Where(tombstone => IsOver(bucket, tombstone.Cell, tombstone.Version, horizon))
             .Select(static tombstone => tombstone.Cell.Key.Workflow).ToList();
-        // While a child is left, its root's key stays taken: a later use would take that child for its own.
+        // The tombstone keeps the key reserved while a child remains. Otherwise a later use of the key would adopt that child.
         if (dropped.Count > 0) dropped = [.. dropped.Except(EarlierUses.ChildrenLeftOf(bucket, dropped).Select(static one => one.RootId))];
         if (dropped.Count > 0) store.Forget(new Forgetting(bucket.Number, horizon, dropped, []));
     }
 
-    // Its own stamp is later than the workflow's: for as long as G it says that there was one, and keeps the key.
+    // The tombstone's own timestamp must be older than the horizon too. So for at least the grace period, it shows that the workflow
+    // existed and keeps its key reserved.
     private bool IsOver(Bucket bucket, Cell tombstone, long version, HlcTimestamp horizon)
     {
         if (CellPayloads.Tombstone(tombstone).Created >= horizon) return false;

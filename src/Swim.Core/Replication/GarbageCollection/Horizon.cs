@@ -4,16 +4,20 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Up to when this node has heard everything that anybody held: the lowest of now less G, and of each other member that has not left, down or
-/// not, the moment up to which this node has merged all that it held of the buckets both share, less the hint TTL. What was submitted
-/// before is known here, whoever was cut off. Nothing of it is kept: after a start, and when the ring changed, everybody is heard anew.
+/// Computes the horizon for <c>GarbageCollector</c>: the time up to which this node has received everything that any member stored. Every
+/// workflow submitted before the horizon is known here, even if some member was cut off.
 /// </summary>
+/// <remarks>
+/// For each other member that hasn't left, whether up or down, the class records the time of the last complete repair. The horizon is the
+/// earliest of those times minus the hint TTL, and at most the current time minus the grace period. It is kept only in memory, so after a
+/// start or a ring change every member must be repaired with again.
+/// </remarks>
 internal sealed class Horizon(ReplicaCall call)
 {
     private readonly SortedDictionary<NodeId, long> _heardMs = [];
     private ulong _ring;
 
-    /// <summary>The placement changed: on another ring other buckets are shared.</summary>
+    /// <summary>Discards the recorded repairs if the ring has changed, because the nodes now share different buckets.</summary>
     public void OnPlacement()
     {
         if (_ring == call.Placement.Map.Fingerprint) return;
@@ -21,22 +25,24 @@ internal sealed class Horizon(ReplicaCall call)
         _heardMs.Clear();
     }
 
-    /// <summary>This node has lost some of what it had heard.</summary>
+    /// <summary>Discards the recorded repairs, because this node has lost data that they delivered.</summary>
     public void Forget() => _heardMs.Clear();
 
-    /// <summary>An exchange ended in which this node merged all that the peer held at <paramref name="heardMs"/>, both on that ring.</summary>
+    /// <summary>
+    /// Records that this node has merged everything that the peer stored at <paramref name="heardMs"/>, while both nodes used this ring.
+    /// </summary>
     public void OnExchanged(NodeId peer, ulong ring, long heardMs)
     {
         if (ring == _ring) _heardMs[peer] = Math.Max(_heardMs.GetValueOrDefault(peer), heardMs);
     }
 
     /// <summary>
-    /// Now, by the slowest clock of those heard, in milliseconds since 1970: one clock that runs ahead makes nothing older. Zero while
-    /// somebody was not heard of.
+    /// The time of the oldest of the members' latest repairs, in milliseconds since 1970, by the slowest clock. Ages are measured against
+    /// it, so one fast clock can't make workflows expire early. It is zero while some member hasn't been repaired with.
     /// </summary>
     public long SlowestMs => HeardMs(0);
 
-    /// <summary>The horizon; zero while some member was not heard of.</summary>
+    /// <summary>The horizon, or zero while some member hasn't been repaired with.</summary>
     public HlcTimestamp Value
     {
         get

@@ -8,23 +8,34 @@ using Swim.Core.Replication.Push;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Keeps what was forgotten from coming back: looks at the cells of other nodes before they are merged. One of a workflow that was
-/// collected is answered with its tombstone; a workflow that is unknown here and was submitted below the floor is refused, and its
-/// sender told. Where anything is refused nothing is marked seen: the context stays behind the cells. A key that has become free gives
-/// the same ID again, while other owners may still have the old tombstone. That tombstone gives way to the new workflow.
+/// Keeps deleted workflows from coming back, by filtering received cells before <c>FrameIntake</c> merges them. A bucket's low-water mark
+/// is the time before which this node has seen every submission. So an unknown workflow that is older than the mark must have been deleted.
 /// </summary>
+/// <remarks>
+/// The filter applies these rules:
+/// <list type="bullet">
+/// <item>Cells of a workflow that has a tombstone here are answered with that tombstone.</item>
+/// <item>An unknown workflow that was submitted before the mark is rejected, and its sender is notified.</item>
+/// <item>If any cell is rejected, no write of the frame is marked as seen, so that the causal context never gets ahead of the cells.</item>
+/// <item>A key that is reused yields the same ID, while other owners may still have the old tombstone. That tombstone gives way to the new
+/// workflow.</item>
+/// </list>
+/// </remarks>
 internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predicate<NodeId> hasCopiedFrom)
 {
     private readonly EarlierUses _earlierUses = new(call, store, hasCopiedFrom);
 
-    /// <summary>Workflows refused so far; one that is offered again counts again.</summary>
+    /// <summary>The number of rejected workflows. A workflow that is offered again counts again.</summary>
     public long RefusedCount { get; private set; }
 
-    /// <summary>True where cells of the last frame were left out that must not count as seen.</summary>
+    /// <summary>True if the latest frame had cells that were left out and must not be marked as seen.</summary>
     public bool HasLeftOut { get; private set; }
 
-    /// <summary>The part of a frame that may be merged. Its cells were checked and ascend by key.</summary>
-    /// <remarks><paramref name="theirs"/> is the sender's context, also where it must not be learned yet.</remarks>
+    /// <summary>Returns the part of a frame that may be merged. The frame's cells must be validated and ordered by key.</summary>
+    /// <remarks>
+    /// <paramref name="theirs"/> is the sender's context. It is passed separately, because it is needed even when it must not be learned
+    /// yet.
+    /// </remarks>
     public DeltaFrame Pass(NodeId from, DeltaFrame frame, DotContext? theirs)
     {
         HasLeftOut = false;
@@ -42,7 +53,10 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         return pass.Passed.Count == frame.Cells.Count ? frame : frame with { Cells = pass.Passed };
     }
 
-    /// <summary>Tells another owner which of its workflows are unknown here although they were submitted below the floor.</summary>
+    /// <summary>
+    /// Tells another owner which of its workflows were deleted: those that are unknown here but older than the low-water mark, and those
+    /// that a later use of their key has replaced.
+    /// </summary>
     public void RefuseForgotten(NodeId to, int number, IReadOnlyList<OldWorkflow> workflows)
     {
         if (workflows.Count == 0 || store.Find(number) is not { } bucket) return;
@@ -53,7 +67,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         Refuse(to, number, [.. forgotten, .. replaced]);
     }
 
-    // No clock gives the time zero, so it says nothing of age. Owners without a floor take such a cell, and the others must agree.
+    // No clock produces the time zero, so such a timestamp says nothing about age. Owners without a mark accept such a cell, so the other
+    // owners must accept it too.
     private static bool IsBelow(HlcTimestamp written, HlcTimestamp floor) => written.PhysicalMs > 0 && written < floor;
 
     private static bool IsAboutDeletion(Bucket bucket, DeltaFrame frame)
@@ -67,15 +82,15 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         return false;
     }
 
-    // No owner drops a tombstone within the grace period. What is written after that may belong to a new use of the key.
-    // The name of a schedule is free as soon as the schedule is deleted.
+    // No owner drops a tombstone within the grace period. Anything written later than that may belong to a new use of the key. A schedule's
+    // name is free as soon as the schedule is deleted.
     private static bool Outlives(HlcTimestamp written, Cell tombstone, TimeSpan grace) =>
         ScheduleVersions.IsSchedule(tombstone.Key.Workflow) ? written > tombstone.Timestamp
         : written.PhysicalMs - tombstone.Timestamp.PhysicalMs > grace.TotalMilliseconds;
 
-    // Restamping moves a tombstone and the next use of its key to the same moment, so only a context still shows their order.
-    // If a node has seen the deletion and holds a different submission, it accepted that one after it had dropped the tombstone.
-    // A submission that is much older than the tombstone is a duplicate of the deleted one, from an old copy of a directory.
+    // Restamping can move a tombstone and the next use of its key to the same moment, so only a context still shows their order. If a node
+    // has seen the deletion and stores a different submission, it accepted that submission after it had dropped the tombstone. But a
+    // submission that is much older than the tombstone is a duplicate of the deleted workflow, from an old copy of a data directory.
     private static bool FollowsDeletion(HlcTimestamp submitted, Cell tombstone, DotContext? seenByHolder, TimeSpan grace) =>
         seenByHolder?.Contains(tombstone.Dot) == true && !ScheduleVersions.IsSchedule(tombstone.Key.Workflow)
         && tombstone.Timestamp.PhysicalMs - submitted.PhysicalMs <= grace.TotalMilliseconds
@@ -89,7 +104,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             .Select(static cell => cell.Key.Workflow).Distinct().ToList();
         if (outlived.Count == 0) return;
 
-        // The tombstones of their children may never come, since those give way to the later use too.
+        // Remaining children of the deleted workflows are quarantined. Their tombstones may never arrive, because those give way to the
+        // later use too.
         var children = EarlierUses.ChildrenLeftOf(bucket, outlived).ConvertAll(static child => child.Id);
         store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, outlived, children));
 
@@ -120,6 +136,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             call.Send(to, new WorkflowsRefused(bucket, ids) { Origins = store.System.Origins.Digest });
     }
 
+    /// <summary>Sorts the workflows of one frame into accepted cells, tombstones to send back, and rejected workflows.</summary>
     private sealed class Passing(Bucket bucket, HlcTimestamp floor, TimeSpan grace, bool isRepair)
     {
         public List<Cell> Passed { get; } = [];
@@ -134,7 +151,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             if (bucket.Forgotten.Find(id) is { } tombstone && cells[0].Key.Kind != CellKind.Tombstone)
             {
                 Tombstones.Add(tombstone);
-                // Their definition may still be on its way. They are neither marked seen nor acknowledged, so repair brings them again.
+                // Cells of a new use may arrive before their definition. They are neither marked as seen nor acknowledged, so repair brings
+                // them again.
                 var mayBeOfNewUse = cells.Any(cell => Outlives(cell.Timestamp, tombstone, grace) || NeedsSendersContext(cell));
                 if (mayBeOfNewUse) IsWhole = false;
             }
@@ -148,7 +166,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         private bool NeedsSendersContext(Cell cell) =>
             !isRepair && !ScheduleVersions.IsSchedule(cell.Key.Workflow) && !bucket.Context.Contains(cell.Dot);
 
-        // Other cells say nothing about the age of their workflow.
+        // Only a workflow's definition, or a schedule's saved version, shows how old it is.
         private WorkflowCells? FindDated(WorkflowId id) =>
             bucket.Find(id) is { } held && (held.Submission is not null || ScheduleVersions.CurrentOf(held) is not null) ? held : null;
 
@@ -159,7 +177,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
 
         private void JudgeUnknown(WorkflowId id, IReadOnlyList<Cell> cells)
         {
-            // One that everybody had once and dropped: it comes from somebody who has not, is not taken again, and counts as seen.
+            // All owners once had this tombstone, and this node has dropped it. It isn't stored again, but its write counts as seen.
             if (cells[0].Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cells[0]).Created < floor) return;
             var definition = cells.FirstOrDefault(ScheduleVersions.IsVersion)
                 ?? cells.FirstOrDefault(static cell => cell.Key.Kind is CellKind.Definition or CellKind.Tombstone);
@@ -169,7 +187,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
                 return;
             }
 
-            // Without its definition nobody can tell how old it is. It is not marked seen, so repair brings it, definition first.
+            // The workflow is too old, or its age is unknown without the definition. It isn't marked as seen, so repair offers it again,
+            // definition first.
             IsWhole = false;
             if (definition is not null || cells.Any(cell => IsBelow(cell.Timestamp, floor))) Refused.Add(id);
         }

@@ -4,7 +4,10 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Collection;
 
-/// <summary>An open workflow that is old enough for the other owners to have finished and forgotten it.</summary>
+/// <summary>
+/// Identifies an open workflow that is old enough for the other owners to have finished and purged it. A restarted node lists such
+/// workflows in its <c>RepairAsk</c>, so that it learns of their deletion before it runs them again.
+/// </summary>
 internal readonly record struct OldWorkflow(WorkflowId Id, HlcTimestamp Created)
 {
     private const int Fields = 3;

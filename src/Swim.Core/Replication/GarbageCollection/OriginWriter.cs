@@ -8,17 +8,23 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Writes the cells that <see cref="ClusterOrigins"/> reads. A cluster gets its origin once it has work that is half a grace period old:
-/// no low-water mark refuses younger work, so a node that was alone for a moment joins without suspending any mark. The members of an
-/// origin are noted before those of another cluster can be among them, and written when the node may write.
+/// Writes the system cells from which <see cref="ClusterOrigins"/> detects that two separate clusters have joined. That matters for garbage
+/// collection, because each cluster's low-water marks would otherwise reject the other cluster's old work as deleted. An origin cell lists
+/// the members of one cluster, so two origins without a common member reveal a join.
 /// </summary>
+/// <remarks>
+/// A cluster gets its origin once it has work that is half a grace period old. No mark rejects younger work, so a node that was briefly
+/// alone can join without suspending any mark. The members of an origin are recorded before another cluster's members can be among them,
+/// and are written later, when the node may write. See "A join of two clusters suspends the marks" in docs/internals/state.md.
+/// </remarks>
 internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter writes, Readiness readiness)
 {
     private const int WaitSecondsMax = 30;
 
     private long? _mayWriteSinceTicks;
 
-    // These are the members of a cluster whose work was too young for an origin when others came, and the stamp up to which it reaches.
+    // If new members appeared while this cluster's work was still too young for an origin, this has the members before that, and the latest
+    // timestamp of that work.
     private (List<NodeId> Members, HlcTimestamp Until)? _young;
 
     private ClusterOrigins Origins => store.System.Origins;
@@ -28,17 +34,23 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     private IEnumerable<NodeId> WritersBefore =>
         call.Placement.LivePeers.Where(peer => peer < call.Self && call.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
 
-    /// <summary>True where this node holds old work and knows of no origin.</summary>
+    /// <summary>Returns true if this node stores old work and knows of no origin.</summary>
     public bool LacksOrigin(long nowMs) => Origins.Count == 0 && store.WorkflowBuckets.Any(bucket => HasOldWork(bucket, nowMs));
 
-    /// <summary>The node starts. Its seeds may have told it of another cluster already, so only the members that it remembers count.</summary>
+    /// <summary>
+    /// Records an origin at startup if one is needed. Only the saved members count, because the seeds may already have introduced another
+    /// cluster.
+    /// </summary>
     public void OnStart()
     {
         if (call.Settings.OwesOrigin || LacksOrigin(call.Now.WallMs)) Note(call.Settings.KnownMembers);
         RememberYoung(call.Settings.KnownMembers);
     }
 
-    /// <summary>The members changed. The work may have grown old since the collector's last round, as during a sleep.</summary>
+    /// <summary>
+    /// Records an origin with the previous members when a new member appears. The work may have become old since the collector's last
+    /// round, for example while the machine was asleep.
+    /// </summary>
     public void OnPlacement(Placement previous)
     {
         if (Origins.Count > 0 || call.Placement.OtherHolders.All(member => previous.Find(member) is not null)) return;
@@ -46,20 +58,25 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
         if (WouldKnowOrigin(previous)) RememberYoung(MembersOf(previous));
     }
 
-    /// <summary>Work that was young by this node's clock may be old by the other cluster's. Its origin is noted then after all.</summary>
+    /// <summary>
+    /// Records the origin after all if young work is rejected. Work that was young by this node's clock may be old by the other cluster's
+    /// clock.
+    /// </summary>
     public void OnRefused(WorkflowsRefused refused)
     {
         if (_young is not var (members, until) || Origins.Own.Count > 0) return;
         if (refused.Workflows.Any(id => store.Find(id) is { Submission: not null } cells && cells.Created <= until)) Note(members);
     }
 
-    /// <summary>The collector's round has come to the bucket.</summary>
+    /// <summary>Records an origin with the current members if the collector's round finds old work in the bucket.</summary>
     public void Look(Bucket bucket)
     {
         if (Origins.Count == 0 && HasOldWork(bucket, call.Now.WallMs) && WouldKnowOrigin(call.Placement)) Note(MembersOf(call.Placement));
     }
 
-    /// <summary>Time has passed, and the node is ready.</summary>
+    /// <summary>
+    /// Writes the pending origin cell, and the time of a newly detected join. It must be called only while the node is ready.
+    /// </summary>
     public void Tend()
     {
         if (call.IsDiskFull || !WritesOrigins) return;
@@ -72,10 +89,10 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
 
     private static IEnumerable<NodeId> MembersOf(Placement placement) => placement.OtherHolders.Concat(placement.LeftMembers);
 
-    // A new member may receive old work before the system bucket.
+    // A new member may receive old work before it receives the system bucket, which has the origin.
     private bool WouldKnowOrigin(Placement placement) => readiness.HasExchanged || !placement.OtherHolders.Any();
 
-    // The members take turns, since one cell is enough and each stays for good.
+    // Members write one second apart, in the order of their IDs, because one origin cell is enough and each cell stays forever.
     private bool HasWaited()
     {
         _mayWriteSinceTicks ??= call.Now.Ticks;

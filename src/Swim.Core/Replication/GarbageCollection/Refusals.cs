@@ -8,32 +8,34 @@ using Swim.Core.Runs;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// What other home owners refuse of this node's workflows. One that all of them refuse is set aside: it is on this node's disk and shown to
-/// nobody. The word of one is never enough where there are more. Kept in memory: whoever refuses says so again.
+/// Tracks which other home owners have rejected this node's workflows as already deleted (see <c>LowWaterMarkCheck</c>). A workflow is
+/// quarantined, which keeps it on disk but hides it, only if every other home owner rejects it. One owner's low-water mark may be wrong, so
+/// a single rejection isn't enough if there are more owners. The state is kept only in memory, because owners repeat their rejections.
 /// </summary>
 internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync initialSync, Predicate<NodeId> hasCopiedFrom)
 {
-    // By bucket, and only for workflows that are held here, which bounds it.
+    // Only workflows that are stored here have an entry, which bounds the size.
     private readonly SortedDictionary<int, SortedDictionary<WorkflowId, (HlcTimestamp Created, NodeId[] By)>> _words = [];
 
-    /// <summary>Workflows set aside here since the start.</summary>
+    /// <summary>The number of workflows that were quarantined on this node since startup.</summary>
     public long SetAsideCount => store.SetAsideCount;
 
-    // The refusing owner may not have heard of the join yet.
+    // Rejections are ignored for a grace period after two clusters have joined, because the rejecting owner may not know of the join yet.
     private bool IsJoining => store.System.Origins.HasJoinAfter(GraceAgo);
 
     private HlcTimestamp GraceAgo =>
         HlcTimestamp.From(Math.Max(0, call.Now.WallMs - (long)call.Settings.Forgetting.Grace.TotalMilliseconds), 0);
 
-    /// <summary>A node refuses workflows that this one offered.</summary>
+    /// <summary>Records an owner's rejection, and quarantines the workflows that all other owners have now rejected.</summary>
     public void OnRefused(NodeId from, WorkflowsRefused refused)
     {
         if (IsJoining || !call.Placement.Map.IsHomeOwner(refused.Bucket, from) || store.Find(refused.Bucket) is not { } bucket) return;
         if (!_words.TryGetValue(refused.Bucket, out var words)) _words[refused.Bucket] = words = [];
-        // A refusal names only the ID, and may arrive after a later use of the key has taken the place of the refused one.
+        // A rejection has only the workflow's ID, and may arrive after a later use of the key has replaced the rejected workflow.
         var held = refused.Workflows.Where(id => bucket.Find(id) is { } cells && !MayBeLaterUse(cells)).Distinct().ToList();
         foreach (var id in held) words[id] = (ScheduleVersions.SavedAt(bucket.Find(id)!), [.. RefusersOf(id).Union([from])]);
-        // An exchange brings the origin of the other's cluster. Before it, nobody knows whose mark has refused.
+        // The rejecting owner may belong to another cluster. Only a completed repair brings that cluster's origin, which would reveal the
+        // join.
         var others = OtherOwners(refused.Bucket);
         var isOwnCluster = others.TrueForAll(hasCopiedFrom) && HasSameOrigins(refused);
         var aside = isOwnCluster ? held.FindAll(id => others.TrueForAll(words[id].By.Contains)) : [];
@@ -42,7 +44,10 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
         if (words.Count == 0) _words.Remove(refused.Bucket);
     }
 
-    /// <summary>Forgets all refusals while clusters are joining. True where that frees a workflow from doubt.</summary>
+    /// <summary>
+    /// Discards all rejections while clusters are joining. Returns true if there were any, because the affected workflows may be planned
+    /// again.
+    /// </summary>
     public bool TryForget()
     {
         if (_words.Count == 0 || !IsJoining) return false;
@@ -51,8 +56,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     }
 
     /// <summary>
-    /// True where every other owner that is up refuses the workflow. It has probably ended and been deleted, and only an old copy of a
-    /// directory still has it. It is not planned until an owner that is down has had its say.
+    /// Returns true if every other owner that is up has rejected the workflow. It has probably finished and been deleted, and survives only
+    /// in an old copy of a data directory. It must not be planned until the owners that are down have responded.
     /// </summary>
     public bool IsInDoubt(WorkflowId id) => _words.Count > 0 && IsRefusedByAll(id);
 
@@ -65,8 +70,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     }
 
     /// <summary>
-    /// The workflows about which another owner is asked before they are planned. Repair alone would not offer them, since that owner has
-    /// seen their writes.
+    /// Returns the old open workflows that other owners must check before this node plans them. Repair alone wouldn't offer them, because
+    /// those owners have already seen their writes.
     /// </summary>
     public IReadOnlyList<OldWorkflow> ToAskAbout(int number)
     {
@@ -83,14 +88,14 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     private bool MayBeLaterUse(WorkflowCells cells) =>
         store.FollowsQuarantined(cells) || ScheduleVersions.CurrentOf(cells)?.Timestamp >= GraceAgo;
 
-    // An origin that is unwritten or on its way may yet show a join. Whoever refuses says so again afterwards.
+    // An origin that isn't written or hasn't arrived yet may still reveal a join. The owner repeats its rejection later.
     private bool HasSameOrigins(WorkflowsRefused refused) =>
         !store.System.Origins.IsOwnUnwritten && (refused.Origins == 0 || refused.Origins == store.System.Origins.Digest);
 
     private static bool HasEnded(WorkflowCells cells) =>
         cells.Id.Content != ScheduleCommand.Content && DerivedRun.Of(cells).Summary?.Outcome.IsTerminal() == true;
 
-    // What was said of an earlier use of the same key does not count.
+    // Rejections of an earlier use of the same key don't count.
     private NodeId[] RefusersOf(WorkflowId id) =>
         _words.TryGetValue(Buckets.BucketOf(id.Place), out var words) && words.TryGetValue(id, out var word)
         && store.Find(id) is { } cells && word.Created == ScheduleVersions.SavedAt(cells)
@@ -101,7 +106,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
 
     private void SetAside(int bucket, List<WorkflowId> refused)
     {
-        // Ended children are not asked about, and would be taken for those of a later use of the key.
+        // Children are quarantined with their root. Finished children are never checked, and would be mistaken for children of a later use
+        // of the key.
         var roots = refused.ToHashSet();
         var workflows = store.Find(bucket)!.Workflows.Where(cells => roots.Contains(cells.Id) || roots.Contains(cells.RootId))
             .Select(static cells => cells.Id).ToList();

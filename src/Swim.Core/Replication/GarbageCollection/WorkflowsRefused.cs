@@ -3,12 +3,17 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Collection;
 
-/// <summary>The sender, who knows all of that bucket that was submitted before its floor, does not know these and does not take them.</summary>
+/// <summary>
+/// Tells the receiver that the sender rejects these workflows as already deleted. They were submitted before the bucket's low-water mark,
+/// up to which the sender has seen every submission, yet the sender doesn't have them.
+/// </summary>
 public sealed record WorkflowsRefused(int Bucket, IReadOnlyList<WorkflowId> Workflows) : PeerMessage
 {
-    /// <summary>Most workflows in one message.</summary>
+    /// <summary>The maximum number of workflows in one message.</summary>
     public const int CountMax = 4_096;
 
-    /// <summary>A digest of the origins that the sender knows; zero from a node of an earlier release.</summary>
+    /// <summary>
+    /// A digest of the cluster origins that the sender knows (see <c>OriginWriter</c>). It is zero if the sender runs an older release.
+    /// </summary>
     internal ulong Origins { get; init; }
 }

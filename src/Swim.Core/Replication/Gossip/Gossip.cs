@@ -4,39 +4,43 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Gossip;
 
 /// <summary>
-/// Epidemic gossip of new writes (Demers et al. 1987, rumour mongering with a fixed number of rounds): in each of
-/// <see cref="Rounds"/> rounds a rumour goes to <see cref="Fanout"/> peers chosen at random, never to its origin, to whom it came
-/// from, or twice to the same. Says only whom to tell what; whoever uses it keeps the time. What rumours miss, the comparison of
-/// contexts with one peer in each round finds, and repair at the latest.
+/// Holds the new writes (rumors) that this node still has to pass on, and chooses the peers for each round of gossip. It implements rumor
+/// mongering with a fixed number of rounds (Demers et al. 1987). In each of <see cref="Rounds"/> rounds, a rumor goes to
+/// <see cref="Fanout"/> random peers, but never to its origin, to the node that it came from, or to the same peer twice.
+/// <c>GossipHandler</c> schedules the rounds and sends the messages.
 /// </summary>
 internal sealed class Gossip(Prng prng)
 {
-    /// <summary>Peers told in one round.</summary>
+    /// <summary>The number of peers that get a rumor in one round.</summary>
     public const int Fanout = 3;
 
-    /// <summary>Rounds in which a node passes a rumour on.</summary>
+    /// <summary>The number of rounds in which a node passes a rumor on.</summary>
     public const int Rounds = 3;
 
-    /// <summary>Most rumours that wait; beyond, the one that was told in most rounds goes: it has spread furthest.</summary>
+    /// <summary>
+    /// The maximum number of queued rumors. Beyond it, the rumor with the most completed rounds is dropped, because it has spread furthest.
+    /// </summary>
     public const int RumoursMax = 4_096;
 
-    /// <summary>Most bytes of cells that wait, under the same rule: 8 MiB.</summary>
+    /// <summary>The maximum size of the queued rumors, which is enforced in the same way: 8 MiB.</summary>
     public const long BytesMax = 8 << 20;
 
-    /// <summary>About the most bytes of cells told in one round to one peer: 512 KiB; the rest waits for the next.</summary>
+    /// <summary>The approximate maximum size of the rumors in one round: 512 KiB. The remaining rumors wait for the next round.</summary>
     public const long RoundBytesMax = 512 << 10;
 
     private const int FrameBytes = 64;
     private readonly List<Heard> _heard = [];
     private long _bytes;
 
-    /// <summary>How many rumours are to be passed on.</summary>
+    /// <summary>The number of rumors that are still to be passed on.</summary>
     public int Count => _heard.Count;
 
-    /// <summary>Rumours dropped before their last round, for want of room; repair brings what they told.</summary>
+    /// <summary>
+    /// The number of rumors that were dropped before their last round because the queue was full. Repair delivers their writes instead.
+    /// </summary>
     public long DroppedCount { get; private set; }
 
-    /// <summary>Takes up a rumour that was news here. <paramref name="from"/>: who told it; the origin itself for own writes.</summary>
+    /// <summary>Queues a rumor that was new to this node. <paramref name="from"/> is its sender, or this node for a local write.</summary>
     public void Hear(Rumour rumour, NodeId from)
     {
         var heard = new Heard(rumour, FrameBytes + rumour.Frame.Cells.Sum(static cell => (long)DeltaFrame.BytesOf(cell)));
@@ -47,7 +51,10 @@ internal sealed class Gossip(Prng prng)
         while (_heard.Count > RumoursMax || (_bytes > BytesMax && _heard.Count > 1)) DropFurthest();
     }
 
-    /// <summary>One round among <paramref name="peers"/>, those that are up but for this node; <paramref name="holds"/> says who is to hold a bucket.</summary>
+    /// <summary>
+    /// Plans one round. <paramref name="peers"/> are the other members that are up, and <paramref name="holds"/> tells whether a peer
+    /// should store a bucket.
+    /// </summary>
     public GossipRound Next(IEnumerable<NodeId> peers, Func<NodeId, int, bool> holds)
     {
         var order = peers.ToList();
@@ -67,7 +74,7 @@ internal sealed class Gossip(Prng prng)
         return new GossipRound([.. messages.Select(static message => (message.Key, (IReadOnlyList<Rumour>)message.Value))], sync);
     }
 
-    // In one random order for all rumours of the round: they share their messages.
+    // All rumors of a round use the same random order of peers, so that they can share messages.
     private static void Tell(Heard heard, List<NodeId> order, Func<NodeId, int, bool> holds, SortedDictionary<NodeId, List<Rumour>> messages)
     {
         heard.RoundsDone++;
@@ -83,7 +90,8 @@ internal sealed class Gossip(Prng prng)
         }
     }
 
-    // The last of the order: for few rumours not one of those that are told anyhow.
+    // Chooses a random rumor's bucket, and a peer to repair it with. The search starts at the end of the order, where peers are least
+    // likely to get this round's rumors anyway.
     private (NodeId Peer, int Bucket)? ChooseSync(List<NodeId> order, Func<NodeId, int, bool> holds)
     {
         if (_heard.Count == 0) return null;

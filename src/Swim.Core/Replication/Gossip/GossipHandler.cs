@@ -7,27 +7,43 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication.Gossip;
 
 /// <summary>
-/// Carries gossip out: for the system bucket, which every member holds, and for all buckets where they have more owners than a push
-/// should go to. A rumour is passed on with the cells that stand here, once they made this replica greater: then they are in this
-/// call's record, and nothing leaves before that is durable.
+/// Spreads new writes by gossip where a direct push from the writer would reach too many nodes. That applies to the system bucket, which
+/// every member stores, and to all buckets if they have more than five owners.
 /// </summary>
 /// <remarks>
-/// Ack levels hold as with direct push. An owner that heard a rumour, from whomever, acknowledges to its origin; one that has not done so
-/// in time is repaired with (<see cref="ReplicationAcks.TakeOverdue"/>), and the contexts of that exchange acknowledge as well.
+/// The protocol has these steps:
+/// <list type="number">
+/// <item><c>OnWritten</c> queues each frame of local writes as a rumor in the <c>GossipQueue</c>.</item>
+/// <item>At the end of a turn, <c>SendDueRound</c> sends the queued rumors as <c>GossipCells</c> to three random peers each. Every rumor
+/// gets three rounds, 3 ms apart.</item>
+/// <item>On a receiver, <c>OnGossip</c> merges the rumor. If it had anything new, the receiver queues it for three rounds of its
+/// own.</item>
+/// <item>A receiver that is an owner sends <c>PushAck</c> to the rumor's origin, whichever node it came from. So durability levels mean the
+/// same as with a push.</item>
+/// <item>In each round, <c>SendRound</c> also repairs one rumor's bucket with one peer, which finds writes that gossip has missed. An owner
+/// that doesn't acknowledge in time is repaired with too (<see cref="ReplicationAcks.TakeOverdue"/>), and the contexts in that exchange
+/// serve as acknowledgments.</item>
+/// </list>
+/// <para>The invariants are:</para>
+/// <list type="bullet">
+/// <item>A node passes a rumor on only if the rumor was new to it, so gossip always dies out.</item>
+/// <item>A forwarded frame has a cell for each write that it claims: the write's own cell, or the cell that has overwritten it here.</item>
+/// <item>A rumor is forwarded only after it is in this node's log, because the turn's messages wait for the disk.</item>
+/// </list>
 /// </remarks>
 internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameIntake intake, Repairer repairer)
 {
-    /// <summary>Its timer's kind.</summary>
+    /// <summary>The kind of the timer that starts the next round.</summary>
     public const int TimerKind = 3;
 
     private readonly Gossip _gossip = new(call.Prng);
     private long _nextRound;
     private bool _isArmed;
 
-    /// <summary>Own writes that were just appended.</summary>
+    /// <summary>Queues a frame of local writes that was just appended to the log.</summary>
     public void OnWritten(DeltaFrame frame) => _gossip.Hear(new Rumour(call.Self, frame), call.Self);
 
-    /// <summary>Another node tells of writes.</summary>
+    /// <summary>Merges the rumors from a peer, queues those that were new, and acknowledges them to their origins.</summary>
     public void OnGossip(NodeId from, GossipCells message)
     {
         foreach (var rumour in message.Rumours)
@@ -41,10 +57,12 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
         }
     }
 
-    /// <summary>Its timer is due.</summary>
+    /// <summary>Records that the timer has fired. The round itself is sent at the end of the turn.</summary>
     public void OnTimer() => _isArmed = false;
 
-    /// <summary>At the end of each call, when all that it wrote is appended: a round where one is due.</summary>
+    /// <summary>
+    /// Sends a round if one is due, and sets the timer for the next round. It is called after each log record has been appended.
+    /// </summary>
     public void Settle()
     {
         if (_gossip.Count == 0) return;
@@ -65,15 +83,16 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
         if (round.Sync is { } sync) repairer.Mend(sync.Peer, sync.Bucket);
     }
 
-    // How such cells stand is not known without a read, so they are left to repair.
+    // The current value of an archived cell is unknown without a disk read, so such a rumor is left to repair.
     private bool HasSealed(DeltaFrame frame) =>
         store.Find(frame.Bucket) is { HasSealed: true } bucket && frame.Cells.Any(cell => bucket.MustLoad(cell.Key.Workflow.Place));
 
-    // Passing on less than the frame names would make others count the rest as seen.
+    // If a frame were passed on with fewer cells than it claims, other nodes would mark the missing writes as seen.
     private bool IsTakenWhole(DeltaFrame frame) =>
         store.Find(frame.Bucket) is { } bucket && frame.Cells.All(cell => bucket.Context.Contains(cell.Dot));
 
-    // A write that was overwritten here goes on as the cell that stands in its place: whoever takes the frame in must hold what its context tells.
+    // A write that was overwritten here is passed on as the cell that replaced it. A receiver marks all of the frame's writes as seen, so
+    // it must get a cell for each.
     private DeltaFrame AsItStands(DeltaFrame frame)
     {
         var bucket = store.Find(frame.Bucket)!;

@@ -4,15 +4,15 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Gossip;
 
-/// <summary>New writes on their way through the cluster. Idempotent, like the frame it carries.</summary>
-/// <param name="Origin">The node that wrote them: it is never told, and owners acknowledge to it.</param>
-/// <param name="Frame">The writes; passed on with the cells that stand at who passes it on.</param>
+/// <summary>New writes that are spreading through the cluster by gossip. Receiving a rumor more than once has no further effect.</summary>
+/// <param name="Origin">The node that made the writes. It is never sent the rumor, and owners send their acknowledgments to it.</param>
+/// <param name="Frame">The writes. A node that passes them on replaces any overwritten cell with its current value.</param>
 public sealed record Rumour(NodeId Origin, DeltaFrame Frame);
 
-/// <summary>What one node tells another in one round of gossip.</summary>
+/// <summary>Carries the rumors that one node sends to one peer in a round of gossip.</summary>
 public sealed record GossipCells(IReadOnlyList<Rumour> Rumours) : PeerMessage;
 
-/// <summary>What is to be done in one round of gossip.</summary>
-/// <param name="Messages">One message for each peer that is told something.</param>
-/// <param name="Sync">A peer and a bucket to be compared by context; null where nobody else holds one.</param>
+/// <summary>The actions that <c>GossipQueue</c> has planned for one round of gossip.</summary>
+/// <param name="Messages">The rumors to send to each chosen peer.</param>
+/// <param name="Sync">A peer and a bucket to repair, or null if no other node stores the chosen bucket.</param>
 internal sealed record GossipRound(IReadOnlyList<(NodeId To, IReadOnlyList<Rumour> Rumours)> Messages, (NodeId Peer, int Bucket)? Sync);

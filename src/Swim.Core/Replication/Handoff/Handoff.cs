@@ -7,14 +7,34 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication.Handoff;
 
 /// <summary>
-/// Gives away the buckets that this node holds and should not: as a former owner, as a stand-in whose home owners are back, or because
-/// it was sent cells by a node that sees another ring. Such a bucket is dropped only when every home owner, each of which takes itself
-/// for one too, has said that its disk holds all of it, with nothing changed here since. Acks of another ring do not count: two nodes
-/// that take each other for the owner would both drop. A home owner that is down is waited for.
+/// Hands off the buckets that this node stores but shouldn't, and then drops them. A node has such buckets as a former owner, as a stand-in
+/// whose home owners are back, or because a node with a different ring sent it cells.
 /// </summary>
+/// <remarks>
+/// There is no coordinator. The node that holds the bucket drives these steps for each home owner:
+/// <list type="number">
+/// <item><c>OnTick</c> finds the buckets that this node shouldn't store, and sends <c>HandoffOffer</c> to their home owners that are
+/// up.</item>
+/// <item>On the owner, <c>OnOffer</c> responds with <c>HandoffAnswer</c>. It has the digest and causal context of the owner's durable copy,
+/// and says whether the sender considers itself a home owner.</item>
+/// <item><c>OnAnswer</c> compares the copies. If the owner is missing something, <c>SendMissingCells</c> sends it as <c>RepairCells</c> and
+/// repeats the offer. If that is more than a page, a <c>RepairNudge</c> makes the owner fetch it.</item>
+/// <item>If the owner has everything, <c>OnAnswer</c> records the bucket's current signature as that owner's acknowledgment.</item>
+/// <item>When all home owners have acknowledged, <c>TryDrop</c> drops the cells and the context in one log record.</item>
+/// </list>
+/// <para>The invariants are:</para>
+/// <list type="bullet">
+/// <item>Cells are dropped only after every home owner has confirmed that it has them on disk. An owner that is down is waited for.</item>
+/// <item>Any change to the bucket changes its signature, and so invalidates the acknowledgments.</item>
+/// <item>An acknowledgment counts only on the current ring, and only from a node that considers itself a home owner. Otherwise two nodes
+/// could each take the other for the owner, and both drop the bucket.</item>
+/// </list>
+/// </remarks>
 internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier supplier, Repairer repairer)
 {
-    /// <summary>Buckets given away at once; one that only waits for members that are down does not count.</summary>
+    /// <summary>
+    /// The maximum number of buckets that are handed off at once. A bucket that only waits for members that are down doesn't count.
+    /// </summary>
     public const int Window = Repairer.Window;
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
@@ -23,32 +43,33 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     private readonly SortedDictionary<NodeId, long> _toldTicks = [];
     private readonly Queue<int> _dropped = [];
 
-    // Buckets here that others hold, as of a placement and the last bucket that was opened.
+    // This caches the buckets that this node shouldn't store. It is recomputed when the placement changes or the store opens another
+    // bucket.
     private List<int> _foreign = [];
     private (Placement? Placement, long Opened) _lookedAt;
 
-    // An answer to an offer of this node's life before is none to those of this one.
+    // Numbers start at a random value, so that a response to an offer from before a restart can't match a new offer.
     private long _requests = (long)(call.Prng.NextUInt64() >> 34);
 
-    /// <summary>Takes the next bucket that everybody has and that was dropped therefore.</summary>
+    /// <summary>Dequeues the next bucket that was dropped after all its owners had confirmed it.</summary>
     public bool TryTakeDropped(out int bucket) => _dropped.TryDequeue(out bucket);
 
-    /// <summary>How many buckets this node holds and should not, as of the last look.</summary>
+    /// <summary>The number of buckets that are still to be handed off, as of the last tick.</summary>
     public int Left { get; private set; }
 
-    /// <summary>How many buckets wait for each home owner that is down, as of the last look.</summary>
+    /// <summary>The number of buckets that wait for each home owner that is down, as of the last tick.</summary>
     public IReadOnlyDictionary<NodeId, int> Waiting { get; private set; } = new SortedDictionary<NodeId, int>();
 
-    /// <summary>How many buckets were given away and dropped.</summary>
+    /// <summary>The number of buckets that were handed off and dropped since startup.</summary>
     public long DroppedCount { get; private set; }
 
-    /// <summary>The ring changed: whoever acked may since own nothing.</summary>
+    /// <summary>Discards all acknowledgments, because their senders may no longer be owners on the new ring.</summary>
     public void OnRing() => _giving.Clear();
 
-    /// <summary>True when this node holds nothing that it should not.</summary>
+    /// <summary>True if this node has nothing left to hand off.</summary>
     public bool IsDone => Departing().Count == 0;
 
-    /// <summary>How many buckets each home owner has not acked yet.</summary>
+    /// <summary>Returns the number of buckets that each home owner hasn't acknowledged yet.</summary>
     public SortedDictionary<NodeId, int> Missing()
     {
         var missing = new SortedDictionary<NodeId, int>();
@@ -60,7 +81,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         return missing;
     }
 
-    /// <summary>Offers what is due, and drops what everybody has.</summary>
+    /// <summary>Sends the offers that are due, and drops the buckets that all their owners have.</summary>
     public void Tend()
     {
         var departing = Departing();
@@ -69,7 +90,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         var (active, dropped) = (0, 0);
         foreach (var bucket in departing)
         {
-            // A record that tells of very many buckets would, where it is damaged, cast doubt on all.
+            // Drops per tick are limited. If a log record that changes very many buckets is damaged, all buckets must be restored.
             if (dropped == Window) break;
             if (TryDrop(bucket))
             {
@@ -88,7 +109,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         Tell(waiting);
     }
 
-    /// <summary>Another node holds a bucket that it should not, and asks what is here of it.</summary>
+    /// <summary>Tells a node that is handing a bucket off what this node has of that bucket.</summary>
     public void OnOffer(NodeId from, HandoffOffer offer)
     {
         var bucket = store.Find(offer.Bucket);
@@ -96,7 +117,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         call.Send(from, new HandoffAnswer(offer.Request, offer.Bucket, isHome, bucket?.Digest ?? 0, bucket?.Context.Clone() ?? new()));
     }
 
-    /// <summary>A home owner said what it holds.</summary>
+    /// <summary>Handles an owner's response to an offer: sends the cells that it is missing, or records its acknowledgment.</summary>
     public void OnAnswer(NodeId from, HandoffAnswer answer)
     {
         if (!_giving.TryGetValue(answer.Bucket, out var giving) || store.Find(answer.Bucket) is not { } bucket) return;
@@ -109,21 +130,23 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         TryDrop(bucket);
     }
 
-    /// <summary>Repair has sent a home owner all that it lacked: it is not given the same once more.</summary>
+    /// <summary>
+    /// Records that repair has sent a home owner everything that it was missing, so that the same cells aren't sent again.
+    /// </summary>
     public void OnToldAll(NodeId to, int bucket)
     {
         if (_giving.GetValueOrDefault(bucket)?.Homes.GetValueOrDefault(to) is { } home) home.IsReported = true;
     }
 
-    // Not the context alone: cells that came before it is complete are not in it. Who was given all and still lacks an entry that no cell here
-    // names does not learn it: its writer was given up.
+    // Comparing the contexts isn't enough, because cells that arrived before their context aren't in it. Conversely, an owner that was sent
+    // everything may still lack a context entry that no cell refers to. It will never learn that entry, because the writer ID is retired.
     private static bool Covers(HandoffAnswer answer, Bucket bucket, bool hasGiven)
     {
         if (!HasCells(answer, bucket) || (IsEmpty(bucket) && !hasGiven)) return false;
         return answer.Context.Covers(bucket.Context) || (hasGiven && Unlearned(answer, bucket));
     }
 
-    // A digest says nothing of tombstones.
+    // The digest doesn't cover tombstones.
     private static bool HasCells(HandoffAnswer answer, Bucket bucket)
     {
         if (answer.Digest == bucket.Digest && bucket.TombstoneCount == 0) return true;
@@ -137,7 +160,8 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         return bucket.Context.Writers.All(writer => answer.Context.Highest(writer) >= bucket.Context.Highest(writer) || (answer.Context.Highest(writer) == 0 && !named.Contains(writer)));
     }
 
-    // The question that follows in the same stream is answered when these cells are on the other's disk; so are those that repair has sent it since the last one.
+    // The repeated offer follows the cells on the same stream, so the owner responds once they are on its disk. The same holds for cells
+    // that repair has sent since the previous offer.
     private void Give(NodeId to, Bucket bucket, HandoffAnswer answer, Home home)
     {
         if (home.HasGiven) return;
@@ -148,7 +172,8 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         Offer(to, bucket, home);
     }
 
-    // After damage to its only copy, a cell's write may be in no node's context. No owner could ever confirm it then.
+    // After disk damage, a cell's write may be in no node's context. No owner could ever confirm it, so this node adds it to its own
+    // context, which is sent with the cells.
     private void MarkHeldAsSeen(Bucket bucket, DotContext theirs)
     {
         var unseen = bucket.CellsAndTombstones.Select(static cell => cell.Dot)
@@ -156,7 +181,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         var held = new DotContext();
         foreach (var dot in unseen.Order()) held.Add(dot);
 
-        // Most of them lie beyond a gap that never closes, and must leave room for others.
+        // Most of these writes lie beyond a gap that never closes, and the context must keep capacity for other such writes.
         if (!held.IsEmpty && held.Cloud.Count <= DotContext.CloudMax / 4) store.Merge(DeltaFrame.Repair(bucket.Number, [], held));
     }
 
@@ -187,9 +212,9 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
 
     private bool IsWithAll(Bucket bucket)
     {
-        // An empty bucket hands on only its mark, for which no owner that is down is awaited.
+        // An empty bucket has only its low-water mark to pass on, which isn't worth waiting for an owner that is down.
         if (IsEmpty(bucket)) return !bucket.HasMark || Unacked(bucket).TrueForAll(call.Placement.IsDown);
-        // On a ring without members there is nobody to have it.
+        // If the ring has no members, no other node can have the bucket.
         var homes = call.Placement.Map.HomeOwners(bucket.Number).Length;
         return homes > 0 && Unacked(bucket).Count == 0;
     }
@@ -237,14 +262,18 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
         public SortedDictionary<NodeId, Home> Homes { get; } = [];
     }
 
+    /// <summary>The progress of handing one bucket off to one home owner.</summary>
     private sealed class Home
     {
+        // The number of the offer that awaits a response, or 0.
         public long Request { get; set; }
         public long? OfferedTicks { get; set; }
         public bool HasGiven { get; set; }
 
-        // Since the last offer.
+        // True if repair has sent the owner what it was missing since the last offer.
         public bool IsReported { get; set; }
+        // The bucket's signature when the owner confirmed that it has everything. The confirmation is valid only while the signature is
+        // unchanged.
         public ulong? AckedSignature { get; set; }
     }
 }

@@ -3,13 +3,16 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Handoff;
 
-/// <summary>Buckets that this node holds for others cannot be handed over: a home owner of them is down. Said once a minute while it is so.</summary>
-/// <param name="For">Who is down.</param>
-/// <param name="Buckets">How many buckets wait for it.</param>
+/// <summary>
+/// Reports that this node can't hand off buckets that it no longer owns, because one of their home owners is down. It is repeated once a
+/// minute.
+/// </summary>
+/// <param name="For">The owner that is down.</param>
+/// <param name="Buckets">The number of buckets that wait for that owner.</param>
 public sealed record HandoffWaits(NodeId For, int Buckets) : Notice;
 
-/// <summary>What a node holds and should not.</summary>
-/// <param name="Left">How many buckets, as of the last look.</param>
-/// <param name="Waiting">How many of them wait for each home owner that is down.</param>
-/// <param name="Dropped">How many were handed over and dropped since the node started.</param>
+/// <summary>A snapshot of this node's progress in handing off the buckets that it stores but no longer owns.</summary>
+/// <param name="Left">The number of buckets that are still to be handed off, as of the last tick.</param>
+/// <param name="Waiting">The number of those buckets that wait for each home owner that is down.</param>
+/// <param name="Dropped">The number of buckets that were handed off and dropped since the node started.</param>
 public sealed record HandoffLook(int Left, IReadOnlyDictionary<NodeId, int> Waiting, long Dropped);

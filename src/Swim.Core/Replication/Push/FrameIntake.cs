@@ -11,10 +11,14 @@ using Swim.Core.Replication.Writers;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// Where cells of other nodes come in: checks them, and their stamps against this node's clock. Up to
-/// <see cref="HybridLogicalClock.AcceptAheadMs"/> ahead a frame is merged, up to <see cref="HybridLogicalClock.HoldAheadMs"/> it is
-/// held until due, beyond that it is refused; no such stamp moves the clock.
+/// The single entry point for cells from other nodes, whether they arrive by push (see <c>ReplicationAcks</c>), gossip or repair. It
+/// validates the cells, checks their timestamps, filters out deleted workflows and retired writer IDs, and merges the rest into the store.
 /// </summary>
+/// <remarks>
+/// A frame whose timestamps are at most <see cref="HybridLogicalClock.AcceptAheadMs"/> in the future is merged. Up to
+/// <see cref="HybridLogicalClock.HoldAheadMs"/>, it is buffered until it is due. Beyond that, it is rejected. Buffered and rejected
+/// timestamps don't advance this node's clock.
+/// </remarks>
 internal sealed class FrameIntake(
     ReplicaCall call, CellStore store, ClockMonitor clock, SealedArrivals arrivals, Predicate<NodeId> hasCopiedFrom)
 {
@@ -25,38 +29,52 @@ internal sealed class FrameIntake(
     private readonly WriterGuard _writers = new(call, store);
     private readonly SortedDictionary<NodeId, long> _toldAt = [];
 
-    /// <summary>Cells that were malformed, frames whose stamps are too far ahead, contexts with too many writers, and frames that found no room to wait.</summary>
+    /// <summary>
+    /// The total of malformed cells, frames with timestamps too far ahead, frames that didn't fit in the buffer, and contexts with too many
+    /// writers.
+    /// </summary>
     public long RejectedCount => MalformedCount + TooFarAheadCount + _held.DroppedCount + _writers.OverlongCount;
 
-    /// <summary>Cells refused as malformed or of another bucket than their frame's.</summary>
+    /// <summary>The number of cells that were rejected because they are malformed or don't belong to their frame's bucket.</summary>
     public long MalformedCount { get; private set; }
 
-    /// <summary>Frames refused because a stamp was further ahead than <see cref="HybridLogicalClock.HoldAheadMs"/>.</summary>
+    /// <summary>
+    /// The number of frames that were rejected because a timestamp was more than <see cref="HybridLogicalClock.HoldAheadMs"/> in the
+    /// future.
+    /// </summary>
     public long TooFarAheadCount { get; private set; }
 
-    /// <summary>Workflows refused since they are unknown here and older than all that is.</summary>
+    /// <summary>The number of workflows that were rejected because they are unknown here and older than the low-water mark.</summary>
     public long BelowFloorCount => _guard.RefusedCount;
 
-    /// <summary>Frames that wait until their stamps are no longer ahead.</summary>
+    /// <summary>The number of frames that are waiting until their timestamps are no longer in the future.</summary>
     public int HeldCount => _held.Count;
 
-    /// <summary>True when the frame merged last told something new: a cell, or that a write is overwritten.</summary>
+    /// <summary>True if the latest merged frame had anything new: a cell, or a write that has been overwritten since.</summary>
     public bool WasNews { get; private set; }
 
     /// <inheritdoc cref="LowWaterMarkCheck.HasLeftOut"/>
     public bool HasLeftOut => _guard.HasLeftOut;
 
-    /// <summary>How far the frame merged last knew a writer whose entry was not learned: this node holds all that its sender does of it.</summary>
+    /// <summary>
+    /// Returns how far the latest frame's context had seen a retired writer whose entry wasn't learned. This node has all of that writer's
+    /// cells that the sender has, so it can acknowledge that far.
+    /// </summary>
     public ulong SkippedUpTo(ulong writer) => _writers.SkippedUpTo(writer);
 
-    /// <summary>Tells the asker which of the old workflows that it names would be refused here.</summary>
+    /// <summary>Tells the sender of a repair request which of the old workflows that it lists have been deleted.</summary>
     public void RefuseForgotten(NodeId from, RepairAsk ask) => _guard.RefuseForgotten(from, ask.Bucket, ask.Old);
 
-    /// <summary>The next message that was held and is due; give it in again as if it came now.</summary>
+    /// <summary>Dequeues the next buffered message that is due. The caller must handle it as if it had just arrived.</summary>
     public bool TryTakeDue(out NodeId from, out PeerMessage message) => _held.TryTakeDue(clock.SharedNow, out from, out message);
 
-    /// <summary>Merges a frame; false when it was refused, or held: then <paramref name="again"/> is what comes back when it is due, or a push of the frame.</summary>
-    /// <remarks>One that <paramref name="mendsLoss"/> may have cells that the context has seen and this node has lost.</remarks>
+    /// <summary>
+    /// Merges a frame. Returns false if the frame was rejected or deferred. A deferred frame is delivered again later, as the message from
+    /// <paramref name="again"/> or else as a push.
+    /// </summary>
+    /// <remarks>
+    /// <paramref name="mendsLoss"/> must be true if the frame may have cells that this node has lost, although its context has seen them.
+    /// </remarks>
     public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? again = null, bool mendsLoss = false, DotContext? theirs = null)
     {
         var (cells, latest) = WellFormed(frame.Cells, frame.Bucket);
@@ -72,7 +90,7 @@ internal sealed class FrameIntake(
         }
 
         MalformedCount += malformed;
-        // Writers first: a tombstone that is not taken again names one all the same.
+        // The writer filter runs first. A tombstone that the next filter drops still refers to its writer, whose entry must be learned.
         var learnable = _writers.Pass(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells });
         WasNews = store.Merge(_guard.Pass(from, learnable, theirs));
         return true;
@@ -82,7 +100,7 @@ internal sealed class FrameIntake(
         NodeId from, DeltaFrame frame, IReadOnlyList<Cell> cells, Func<PeerMessage>? again, bool mendsLoss) =>
         arrivals.Pass(from, frame.Bucket, cells, isTrusted: !mendsLoss, again ?? (() => new PushCells([frame])));
 
-    // Its writer is to know: whoever passes it on is not to blame.
+    // The warning goes to the cell's writer, because a node that only passed the cell on isn't at fault.
     private void Refuse(Cell cell)
     {
         TooFarAheadCount++;
@@ -94,7 +112,7 @@ internal sealed class FrameIntake(
         call.Send(writer, new ClockAhead(cell.Timestamp.PhysicalMs - clock.SharedNow.WallMs));
     }
 
-    // The same list where all are, as nearly always.
+    // Returns the well-formed cells and their latest timestamp. If all cells are well formed, as is usual, the list isn't copied.
     private static (IReadOnlyList<Cell> Cells, HlcTimestamp Latest) WellFormed(IReadOnlyList<Cell> cells, int bucket)
     {
         var (count, latest) = (0, default(HlcTimestamp));
@@ -106,10 +124,10 @@ internal sealed class FrameIntake(
         return count == cells.Count ? (cells, latest) : WellFormed([.. cells.Where(cell => IsWellFormed(cell, bucket))], bucket);
     }
 
-    /// <summary>True for a cell that this version can hold in that bucket.</summary>
+    /// <summary>Returns true if the cell is valid and belongs to the bucket.</summary>
     public static bool IsWellFormed(Cell cell, int bucket) => Belongs(cell.Key, bucket) && cell.TryCheck();
 
-    // All cells of the system bucket stand under one ID: a tombstone there would take the place of each, now and later.
+    // All cells of the system bucket share one workflow ID, so a tombstone there would permanently delete all of them.
     private static bool Belongs(in CellKey key, int bucket) => bucket == Buckets.System
         ? key.Workflow == SystemCells.Id && key.Kind != CellKind.Tombstone
         : Buckets.BucketOf(key.Workflow.Place) == bucket;

@@ -6,15 +6,18 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// Frames whose stamps are ahead of this node's wall clock, kept until they no longer are, so that a sender whose clock runs fast is
-/// late instead of lost. Bounded in number and bytes; a frame that does not fit is dropped and counted, and repair brings it later.
+/// Buffers received frames whose timestamps are slightly in the future, until they are due. The writes of a sender with a fast clock are
+/// then delayed instead of lost. The buffer is bounded in count and size. A frame that doesn't fit is dropped and counted, and repair
+/// delivers it later.
 /// </summary>
 internal sealed class HeldFrames
 {
-    /// <summary>Most frames held at once.</summary>
+    /// <summary>The maximum number of buffered frames.</summary>
     public const int CountMax = 1_024;
 
-    /// <summary>Most payload bytes held at once: 8 MiB, a fixed part for each cell and each entry of a context included.</summary>
+    /// <summary>
+    /// The maximum size of the buffered frames: 8 MiB. It includes a fixed overhead for each cell and each context entry.
+    /// </summary>
     public const long BytesMax = 8 << 20;
 
     private const int EntryBytes = 64;
@@ -23,15 +26,15 @@ internal sealed class HeldFrames
     private long _order;
     private long _bytes;
 
-    /// <summary>Frames held now.</summary>
+    /// <summary>The number of buffered frames.</summary>
     public int Count => _held.Count;
 
-    /// <summary>Frames that found no room.</summary>
+    /// <summary>The number of frames that were dropped because the buffer was full.</summary>
     public long DroppedCount { get; private set; }
 
     /// <summary>
-    /// Keeps what came from <paramref name="from"/> until <paramref name="latest"/>, its latest stamp, is no longer ahead. A frame whose
-    /// cells all wait here already is let go: senders repeat what nobody acknowledges.
+    /// Buffers a message until <paramref name="latest"/>, the latest timestamp of its frame, is acceptable. A frame whose cells are all
+    /// buffered already is ignored, because senders repeat unacknowledged writes.
     /// </summary>
     public void Hold(NodeId from, PeerMessage message, DeltaFrame frame, HlcTimestamp latest)
     {
@@ -49,7 +52,7 @@ internal sealed class HeldFrames
         _held.Add((latest.PhysicalMs - HybridLogicalClock.AcceptAheadMs, ++_order), new Held(from, message, frame, bytes));
     }
 
-    /// <summary>The next one that is due, in the order of their stamps; false when none is.</summary>
+    /// <summary>Removes the due message with the earliest timestamp. Returns false if none is due.</summary>
     public bool TryTakeDue(Now now, out NodeId from, out PeerMessage message)
     {
         (from, message) = (default, null!);

@@ -8,7 +8,10 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Push;
 
-/// <summary>The bytes of the messages that spread new writes.</summary>
+/// <summary>
+/// Defines the wire format of the messages that spread new writes, and of memory reports. Fields that are added with <c>Then</c> are
+/// optional, and are sent only to nodes of the given language level. See <c>ReplicationAcks</c> for the push protocol.
+/// </summary>
 internal static class PushCodec
 {
     public static void AddTo(WireTable<MessageType, PeerMessage> table)

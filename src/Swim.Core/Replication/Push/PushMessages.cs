@@ -4,19 +4,27 @@ using Swim.Core.Crdt;
 
 namespace Swim.Core.Replication.Push;
 
-/// <summary>New writes of one writer in one or several buckets.</summary>
+/// <summary>
+/// Carries a node's new writes to another owner, with one or more frames for each bucket. See <c>ReplicationAcks</c> for the push protocol.
+/// </summary>
 public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
 {
     internal override bool JoinsTurn => true;
 }
 
-/// <summary>All writes of <paramref name="Writer"/> up to <paramref name="SeenUpTo"/> in that bucket are on the sender's disk.</summary>
+/// <summary>
+/// Acknowledges that all writes of <paramref name="Writer"/> in the bucket, up to sequence number <paramref name="SeenUpTo"/>, are on the
+/// sender's disk.
+/// </summary>
 public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage
 {
-    /// <summary>The language level of nodes that read <see cref="BeyondGap"/>.</summary>
+    /// <summary>The lowest language level of nodes that understand <see cref="BeyondGap"/>.</summary>
     public const int BeyondGapLevel = 3;
 
-    /// <summary>Later writes that are on its disk too. Only a new owner names them, while it lacks the ones between.</summary>
+    /// <summary>
+    /// Gets a range of later writes that are on the sender's disk too. Only a new owner sets it, while it is still copying the writes in
+    /// between.
+    /// </summary>
     public WriteRange BeyondGap { get; init; }
 
     internal override bool JoinsTurn => true;

@@ -7,12 +7,37 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// Pushes this node's writes, and tracks which writes each owner has on disk. Durability levels and garbage collection rely on it, so it
-/// must never overstate what a peer has. Forgetting progress is safe, because repair finds it again.
+/// Pushes this node's writes to the other owners, and tracks which writes each owner has on disk. Durability levels and garbage collection
+/// rely on that knowledge.
 /// </summary>
+/// <remarks>
+/// Each write has the node's writer ID, and a sequence number that counts within its bucket. The push protocol has these steps:
+/// <list type="number">
+/// <item>At the end of a turn, <c>Replicator.Commit</c> appends the writes to the log, and <c>Push</c> sends them as <c>PushCells</c> to
+/// each bucket's other acting owners.</item>
+/// <item>On the receiver, <c>Replicator.OnPush</c> merges the frames through <c>FrameIntake</c>.</item>
+/// <item><c>Replicator.Acknowledge</c> responds with <c>PushAck</c>, which has the sequence number up to which the receiver has every
+/// write.</item>
+/// <item><c>OnAck</c> records the owner's progress, from which <c>LevelOf</c> computes the durability level that a waiting client has
+/// reached.</item>
+/// <item>A push is never resent. If its acknowledgment is late, <c>TakeOverdue</c> reports the bucket, and <c>Repairer</c> repairs it with
+/// that owner.</item>
+/// <item>Whenever repair finds a bucket equal on both nodes, <c>OnEqual</c> records that the owner has every cell, including those of other
+/// writers.</item>
+/// </list>
+/// <para>The invariants are:</para>
+/// <list type="bullet">
+/// <item>A push and its acknowledgment each leave a node only after the writes are on that node's disk.</item>
+/// <item>The recorded progress never overstates what a peer has. It is discarded when the peer restarts, reports a loss or stops storing
+/// the bucket.</item>
+/// <item>Discarding progress is always safe, because repair finds it again.</item>
+/// </list>
+/// </remarks>
 internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 {
     private readonly Dictionary<(int Bucket, NodeId Peer), Progress> _progress = [];
+
+    // This set has the peers that have acknowledged anything since the last call of `TakeSilentPeers`.
     private readonly HashSet<NodeId> _heard = [];
 
     // Exactly the keys of _progress where Answered < Sent. Timeout checks scan these few instead of every bucket.
@@ -87,7 +112,9 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         UpdateUnanswered(ack.Bucket, peer, progress);
     }
 
-    /// <summary>An owner has this node's writes of the bucket on disk up to <paramref name="seen"/>.</summary>
+    /// <summary>
+    /// Records that an owner has this node's writes in the bucket on disk, up to sequence number <paramref name="seen"/>.
+    /// </summary>
     public void OnAck(NodeId peer, int bucket, ulong writerId, ulong seen)
     {
         _heard.Add(peer);
@@ -123,7 +150,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     public bool IsReplicatedTo(NodeId peer, int bucket, long version) =>
         _progress.TryGetValue((bucket, peer), out var progress) && progress.EqualAt >= version;
 
-    /// <summary>The level that all writes in a workflow have reached.</summary>
+    /// <summary>Returns the durability level that all writes of a workflow have reached.</summary>
     public AckLevel LevelOf(WorkflowCells cells) => LevelOf(cells.Bucket, cells.LastWrites);
 
     /// <summary>
@@ -145,7 +172,9 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         return copies > 0 ? AckLevel.Local : AckLevel.Hinted;
     }
 
-    /// <summary>True where an owner is down and all that act have these writes, so that waiting cannot raise their level.</summary>
+    /// <summary>
+    /// Returns true if some member is down and all acting owners have these writes, so that waiting can't raise their level.
+    /// </summary>
     public bool LacksOnlyDownOwners(int bucket, ReadOnlySpan<LastWrite> writes)
     {
         var placement = call.Placement;
@@ -214,7 +243,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
             ProgressOf(bucket.Number, peer).LossReportedAt = bucket.Version;
     }
 
-    /// <summary>True when the owner is known to have these writes of this node on its disk.</summary>
+    /// <summary>Returns true if the owner is known to have these writes of this node on its disk.</summary>
     public bool IsOnDisk(NodeId owner, int bucket, WriteRange own) => _progress.GetValueOrDefault((bucket, owner))?.Has(own) == true;
 
     private void Forget((int Bucket, NodeId Peer) key)

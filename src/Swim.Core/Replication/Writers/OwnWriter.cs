@@ -5,21 +5,30 @@ using Swim.Core.Replication.Push;
 
 namespace Swim.Core.Replication.Writers;
 
-/// <summary>The ID under which this node writes. It takes a new one whenever it may have forgotten a write that it once sent.</summary>
+/// <summary>
+/// Manages the writer ID under which this node numbers its writes. A sequence number must never be used twice under one ID. So the node
+/// takes a new ID whenever it may have lost a write that it once sent to a peer.
+/// </summary>
 internal sealed class OwnWriter(ReplicaCall call, CellStore store, ClockMonitor clock, ReplicationAcks acks)
 {
-    /// <summary>True where others know of a later ID of this node than its own: its disk is older than it was, or it had left.</summary>
+    /// <summary>
+    /// True if other nodes know a later writer ID of this node than the current one. Either its disk was restored from an old copy, or it
+    /// had left the cluster.
+    /// </summary>
     public bool IsGivenUp => store.Writers.IsSuperseded(store.Writer);
 
-    /// <summary>The node begins to take part.</summary>
+    /// <summary>Takes a new ID at startup if the node has none, has a damaged disk, or has handed off all its data.</summary>
     public void Begin()
     {
         if (store.Writer == 0 || store.IsDamaged || store.HasGivenAllAway) Renew();
-        // Records with stamps of its own may be among what is lost.
+        // The lost records may include timestamps that this node has already used.
         if (store.IsDamaged) store.Clock.SkipToBound();
     }
 
-    /// <summary>After a merge and before the next write: the sender may have told of writes of this node that its disk lacks.</summary>
+    /// <summary>
+    /// Takes a new ID if the sender has revealed writes of this node that the local disk doesn't have. It must be called after a merge, and
+    /// before the next write.
+    /// </summary>
     public void CheckRollback(NodeId sender)
     {
         if (!store.TakeRollback()) return;
@@ -27,13 +36,17 @@ internal sealed class OwnWriter(ReplicaCall call, CellStore store, ClockMonitor 
         Renew();
     }
 
+    /// <summary>
+    /// Takes a new writer ID. An ID consists of a family, which is a hash of the node ID, and a creation time. It is random if another node
+    /// has the same family.
+    /// </summary>
     public void Renew()
     {
         var family = WriterId.FamilyOf(call.Self);
         var removed = store.System.Removals.All.Select(static removal => removal.Node);
         var others = call.Placement.OtherHolders.Concat(call.Placement.LeftMembers).Concat(removed);
         var isShared = others.Any(node => node != call.Self && WriterId.FamilyOf(node) == family);
-        // Not before this node's last stamp, unless that came from a clock that is off.
+        // The creation time isn't earlier than this node's last timestamp, unless the clock is off and that timestamp can't be trusted.
         var bornMs = clock.OffByMs == 0 ? Math.Max(call.Now.WallMs, store.Clock.Last.PhysicalMs) : clock.SharedNow.WallMs;
         store.UseWriter(WriterId.Next(call.Self, store.Writers.NewestOf(family), isShared, bornMs, call.Prng));
         acks.Reset();

@@ -4,50 +4,56 @@ using Swim.Core.Crdt;
 
 namespace Swim.Core.Replication.Writers;
 
-/// <summary>The context of a bucket has many writers, all of them in use or named by what is kept there. Said once per bucket, and again after it had fewer.</summary>
-/// <param name="Bucket">Which bucket.</param>
-/// <param name="Writers">How many.</param>
+/// <summary>
+/// Reports that a bucket's causal context has many writer IDs, all of which are in use or referenced by stored cells. It is issued once for
+/// a bucket, and again only after the number has fallen in between.
+/// </summary>
+/// <param name="Bucket">The number of the bucket.</param>
+/// <param name="Writers">The number of writer IDs.</param>
 public sealed record ManyWriters(int Bucket, int Writers) : Notice;
 
 /// <summary>
-/// Keeps contexts small. From <see cref="ReplicaSettings.WritersMany"/> writers on those that were given up go at once. A node that has no entry in a
-/// context which is full takes no new work there. What was accepted goes on, whoever plans it: owners may see a context differently, and must agree on that.
+/// Limits the number of writer IDs in each bucket's causal context, which would otherwise grow with every restart. From
+/// <see cref="ReplicaSettings.WritersMany"/> IDs on, superseded IDs are retired immediately. If a context is full, a node that has no entry
+/// in it accepts no new work for that bucket. Accepted work always continues, because owners may see different contexts and must still
+/// agree on it.
 /// </summary>
 internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirement retirement)
 {
-    /// <summary>Writers of today's members with which a context is full.</summary>
+    /// <summary>The number of current members' writer IDs at which a context is full.</summary>
     public const int Full = 64;
 
     /// <summary>
-    /// So many times more with those of former members, which count for as long as their workflows are kept: every ephemeral pod leaves one
-    /// behind, and a restored cluster inherits all of the old one.
+    /// The factor by which the limit is higher if the IDs of former members are included. Those IDs remain as long as their workflows do.
+    /// Every ephemeral pod leaves one behind, and a restored cluster inherits all IDs of the old cluster.
     /// </summary>
     public const int FactorWithFormer = 8;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
-    // Of each bucket with many writers how many there were at the last look: a look at all cells is worth it only when there are others.
+    // This has the number of writers that each large context had after the last check. A check scans all cells, so it is repeated only if
+    // that number has changed.
     private readonly SortedDictionary<int, int> _many = [];
 
     private readonly SortedSet<int> _told = [];
 
     private long _lookAt;
 
-    /// <summary>The most writers that any context here has.</summary>
+    /// <summary>The largest number of writers in any local context.</summary>
     public int Most { get; private set; }
 
-    /// <summary>What is said to who asks for new work where <see cref="IsBarred"/>.</summary>
+    /// <summary>The reply to a request for new work if <see cref="IsBarred"/> is true.</summary>
     public Refused Refusal => new(
         RefusalReason.ResourceExhausted, "TOO_MANY_WRITERS",
         $"The bucket of this workflow has reached {call.Settings.WritersFull} writer IDs, or {FactorWithFormer * call.Settings.WritersFull} "
         + "with those of former members, because nodes were restarted or replaced very often. "
         + "Try again; without an idempotency key, the workflow then goes to another bucket.");
 
-    /// <summary>True where new work would make this node begin an entry in a full context.</summary>
+    /// <summary>Returns true if new work would add this node's writer ID to a context that is full.</summary>
     public bool IsBarred(int bucket) =>
         store.Find(bucket)?.Context is { } context && context.Highest(store.Writer) == 0 && HasReached(context, call.Settings.WritersFull);
 
-    /// <summary>Time has passed: looks at all contexts once a second.</summary>
+    /// <summary>Checks all contexts, once per second.</summary>
     public void Tend()
     {
         if (call.Now.Ticks < _lookAt) return;

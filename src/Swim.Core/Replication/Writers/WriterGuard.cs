@@ -5,21 +5,29 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Writers;
 
 /// <summary>
-/// Keeps retired entries of contexts from coming back: looks at the contexts of other nodes before they are joined. An entry that this node
-/// does not hold is not learned where its writer id was given up before all that this node has heard, or before there were too many, unless a cell of it is here or comes
-/// with it; and its sender is told that it may go. Not learning is always safe: what is not marked seen is asked for again. Design: docs/internals/state.md.
+/// Keeps retired writer IDs from returning to a bucket's causal context, by filtering received contexts before they are merged.
+/// <c>WriterRetirement</c> removes such IDs, and this filter keeps a peer that still has them from adding them back. See "Unused writer IDs
+/// are dropped" in docs/internals/state.md.
 /// </summary>
+/// <remarks>
+/// An entry that this node doesn't have is skipped if its ID was superseded before the horizon or the low-water mark, or was retired early
+/// because the context was too large. An entry that a stored or received cell refers to is never skipped. The sender is told to retire the
+/// skipped IDs too. Skipping is always safe, because a write that isn't marked as seen is merely requested again.
+/// </remarks>
 internal sealed class WriterGuard(ReplicaCall call, CellStore store)
 {
     private readonly SortedDictionary<ulong, ulong> _skipped = [];
 
-    /// <summary>Contexts that named more writers than any can come to, and were not joined.</summary>
+    /// <summary>The number of contexts that weren't merged because they had more writers than a valid context can have.</summary>
     public long OverlongCount { get; private set; }
 
-    /// <summary>How many writes of an id the context named that came last, where that was not learned: all that its sender holds of it is here.</summary>
+    /// <summary>
+    /// Returns how far the latest context had seen a writer that was skipped, or 0. This node has all of that writer's cells that the
+    /// sender has.
+    /// </summary>
     public ulong SkippedUpTo(ulong writer) => _skipped.GetValueOrDefault(writer);
 
-    /// <summary>The frame with what may be learned of its context.</summary>
+    /// <summary>Returns the frame without the context entries that must not be learned.</summary>
     public DeltaFrame Pass(NodeId from, DeltaFrame frame)
     {
         _skipped.Clear();
@@ -38,7 +46,7 @@ internal sealed class WriterGuard(ReplicaCall call, CellStore store)
         return frame with { Context = theirs.Without(_skipped.Keys) };
     }
 
-    // Where this node holds nothing of the bucket it may be about to begin: it learns all.
+    // A node that has nothing of the bucket may be about to copy it, so it learns every entry.
     private void Judge(DeltaFrame frame, DotContext theirs)
     {
         if (store.Find(frame.Bucket) is not { } bucket) return;
@@ -55,7 +63,8 @@ internal sealed class WriterGuard(ReplicaCall call, CellStore store)
         store.Writers.SupersededAt(writer) is { } at
         && (at <= bucket.RelievedTo || ((at < bucket.Forgotten.Floor || at < store.Writers.Horizon) && !IsStandIn(bucket)));
 
-    // A stand-in never had the entry, which doesn't mean that it was retired. The owners keep it for the one that is down.
+    // A stand-in may never have had the entry, so its absence doesn't mean that it was retired. The owners keep the entry for the owner
+    // that is down.
     private bool IsStandIn(Bucket bucket) => bucket.Number != Buckets.System
         && !call.Placement.Map.IsHomeOwner(bucket.Number, call.Self) && call.Placement.Acts(bucket.Number);
 }

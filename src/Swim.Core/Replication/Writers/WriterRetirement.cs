@@ -6,22 +6,30 @@ using Swim.Core.Replication.Push;
 namespace Swim.Core.Replication.Writers;
 
 /// <summary>
-/// Retires the entries of contexts whose writers were given up: a home owner does so once no cell names a write of theirs, everything as old
-/// as that is known here and every home owner was found to hold the same. Whoever still has such an entry and offers it is told, and lets it
-/// go at once: two owners differ for one exchange. Design: docs/internals/state.md.
+/// Removes obsolete writer IDs from the causal contexts of buckets. A node often takes a new writer ID when it restarts, so contexts would
+/// otherwise grow without limit. See "Unused writer IDs are dropped" in docs/internals/state.md.
 /// </summary>
+/// <remarks>
+/// A home owner retires an ID if it was superseded before the garbage collector's horizon, no cell refers to it, and every home owner is
+/// known to have the same data. A peer that still offers the entry gets a <c>WritersRetired</c> message and retires it immediately, so two
+/// owners differ for only one exchange.
+/// </remarks>
 internal sealed class WriterRetirement(ReplicaCall call, CellStore store, ReplicationAcks acks)
 {
-    // An owner that still has a tombstone which this one dropped offers it again, with the entry of its writer. It drops it at its next look.
+    // Retirement waits for two more checks. An owner that still has a tombstone that this node has dropped offers it again, with its
+    // writer's entry. That owner drops the tombstone in its own next round.
     private const int LooksBefore = 2;
 
-    // Of each bucket what was found ready to go, the version of the bucket then, and at how many looks it could go since.
+    // For each bucket, this has a hash of the retirable entries, the bucket's version when they were found, and the number of consecutive
+    // checks at which retiring them was safe.
     private readonly SortedDictionary<int, (ulong Writers, long Version, int Looks)> _ready = [];
 
-    /// <summary>Entries retired here since the start.</summary>
+    /// <summary>The number of context entries that this node has retired since startup.</summary>
     public long RetiredCount { get; private set; }
 
-    /// <summary>Looks at a bucket: retires what was ready and everywhere at the last two looks too.</summary>
+    /// <summary>
+    /// Checks a bucket during the garbage collector's round. Retires the entries that were also safe to retire at the previous two checks.
+    /// </summary>
     public void Tend(Bucket bucket)
     {
         if (bucket.Context.WriterCount >= call.Settings.WritersMany) Relieve(bucket);
@@ -41,7 +49,8 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
     }
 
     /// <summary>
-    /// The context has many writers: what was given up and no cell names goes at once, whoever is down and holds it still, and is not learned back.
+    /// Immediately retires all superseded IDs that no cell refers to, because the context has too many writers. It doesn't wait for owners
+    /// that are down, and the entries aren't learned again from them.
     /// </summary>
     public void Relieve(Bucket bucket)
     {
@@ -52,7 +61,10 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
         Retire(bucket, ready);
     }
 
-    /// <summary>A holder of the bucket has let these go: all that is known of them is known there, and the next id of each.</summary>
+    /// <summary>
+    /// Retires the IDs that another replica has retired, if no local cell refers to them. The message also names the successor of each ID,
+    /// which proves that the ID is superseded.
+    /// </summary>
     public void OnRetired(NodeId from, WritersRetired retired)
     {
         if (!call.Placement.Holds(from, retired.Bucket) || store.Find(retired.Bucket) is not { } bucket) return;
@@ -61,7 +73,8 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
         if (ready.Count > 0) Retire(bucket, ready);
     }
 
-    // An owner that is down may still have such a tombstone. After restamping, only the entry shows that a key was reused after it.
+    // An owner that is down may still have a tombstone that this node has dropped. After restamping, only the context entry shows that the
+    // key was reused after that tombstone.
     private bool AreOwnersUp(Bucket bucket) => !call.Placement.Map.HomeOwners(bucket.Number).ToArray().Any(call.Placement.IsDown);
 
     private void Retire(Bucket bucket, List<(ulong Writer, ulong Seq)> ready)

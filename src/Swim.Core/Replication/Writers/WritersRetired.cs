@@ -3,14 +3,14 @@ using Swim.Core.Contract;
 namespace Swim.Core.Replication.Writers;
 
 /// <summary>
-/// Of these writers, which were given up, the sender forgot the entries in its context of that bucket, and does not learn them again: who
-/// holds no cell that names them may let them go as well.
+/// Tells the receiver that the sender has removed these superseded writer IDs from its causal context of the bucket, and won't learn them
+/// again. The receiver may remove them too, unless one of its cells refers to them.
 /// </summary>
-/// <param name="Bucket">Which bucket.</param>
-/// <param name="Writers">Their ids, ascending.</param>
-/// <param name="Nexts">Of each of them the next one of its family, for which it was given up.</param>
+/// <param name="Bucket">The number of the bucket.</param>
+/// <param name="Writers">The retired IDs, in ascending order.</param>
+/// <param name="Nexts">For each retired ID, the next ID of the same node, which superseded it.</param>
 public sealed record WritersRetired(int Bucket, IReadOnlyList<ulong> Writers, IReadOnlyList<ulong> Nexts) : PeerMessage
 {
-    /// <summary>Most writers in one message; what is left over is told in the next exchange.</summary>
+    /// <summary>The maximum number of IDs in one message. Any further IDs are reported in the next exchange.</summary>
     public const int CountMax = 256;
 }
