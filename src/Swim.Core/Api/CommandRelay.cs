@@ -176,6 +176,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private void Finish(Relay relay, Reply reply)
     {
+        if (Assertions.Enabled) Assertions.Check(_relays.ContainsKey(relay.Request), "a command gets only one reply");
         _relays.Remove(relay.Request);
         relay.Answer(reply);
     }

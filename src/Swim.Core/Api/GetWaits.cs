@@ -93,6 +93,8 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
 
     private void Answer(WorkflowCells cells, RunState run, List<Wait> waits)
     {
+        if (Assertions.Enabled)
+            Assertions.Check(call.MayTell(cells.Bucket), "a node with a full disk reveals only state that is in its log");
         using var holding = cells.TakeInHand();
         var (level, hasEnded) = (acks.LevelOf(cells), run.Outcome.IsTerminal());
         // An outcome isn't revealed until it is durable enough.

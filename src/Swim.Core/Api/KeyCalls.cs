@@ -102,6 +102,12 @@ internal sealed class KeyCalls(
         // A cancellation that stops work also frees memory, so only one that matches no workflow is subject to the memory limit.
         if (mark is null && jobs.Count == 0 && writes.Memory.WhyNotTake(cancel.Bucket, HeldMemory.OfTombstone) is { } full) return full;
         if (mark is null || mark.Call < cancel.Call) WriteMark(cancel);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                MarkOf(cancel.Place)?.Call >= cancel.Call,
+                "the cancellation record of a key covers every accepted cancellation");
+        }
         history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
         var cancelled = keeper.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
         var done =

@@ -101,6 +101,7 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
 
     private void Finish(Gathering gathering)
     {
+        if (Assertions.Enabled) Assertions.Check(_gatherings.ContainsKey(gathering.CommandId), "a list gets only one reply");
         foreach (var request in gathering.Requests) _byRequest.Remove(request);
         _gatherings.Remove(gathering.CommandId);
         call.Outbox.Add(new Answer(gathering.CommandId, gathering.Result(call.Placement)));

@@ -79,6 +79,12 @@ internal sealed class SignalCalls(
 
     private Reply? Store(Origin asker, WorkflowCells cells, WorkflowCells? run, SignalCommand signal)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                call.Placement.Acts(cells.Bucket) && (run is null || firm.KnowsWhetherEnded(run)),
+                "only an owner stores a signal, and for a method only in an open term");
+        }
         var mailbox = cells.Mailbox!;
         var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
         var isKnown = Signals.IsKnown(mailbox, sent) || mailbox.Method?.Journal.Inbox.HasReceived(sent.Name, sent.Id) == true;

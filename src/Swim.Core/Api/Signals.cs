@@ -43,6 +43,7 @@ internal static class Signals
         if ((WhyUnheard(root.Definition!, sent.Name) ?? WhyNot(root)) is { } refusal) return refusal;
         if (writes.Memory.WhyNotAdd(root, sent.Payload.Length) is { } full) return full;
         if (IsBacklogFull(writes, root, sent.Name)) return BacklogFull;
+        if (Assertions.Enabled) Assertions.Check(!IsKnown(root, sent), "a repeated signal is not stored again");
         var stamp = writes.Tick();
         if (writes.TimeOf(stamp) is var atMs && atMs != stamp.PhysicalMs) sent = sent with { AtUnixMs = atMs };
         writes.Write(stamp, new CellKey(root.Id, CellKind.Event, sent.KeyAt(stamp)), sent.Encode());

@@ -70,11 +70,23 @@ internal sealed class Submissions(
 
         if (!isKnown)
         {
+            if (Assertions.Enabled)
+            {
+                Assertions.Check(
+                    call.Placement.Acts(submit.Bucket) && !call.IsDiskFull,
+                    "only an acting owner with disk space stores a submission");
+            }
             writes.WriteDefinition(submit.Terms is null ? submit : submit with { Terms = Keys.TermsToStore(submit) });
             Keys.OnStored(submit);
             Plans.PlanNow(submit.Id);
         }
 
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                store.Find(submit.Id)?.MayHave(CellKind.Definition) == true,
+                "a submission is acknowledged only after its definition is stored");
+        }
         return waits.Add(waits.For(asker, store.Find(submit.Id)!, submit.Ack) with { Existing = isKnown && isPlain });
     }
 

@@ -60,6 +60,12 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
     /// <summary>Replies as soon as the writes are durable enough. Always returns null, so that the caller sends no reply.</summary>
     public Reply? Add(SubmitWait wait)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                wait.Level != AckLevel.None && wait.Writes.Length > 0,
+                "a durability wait has a level and at least one write to wait for");
+        }
         wait.SetAsideBefore = store.SetAsideCount;
         if (!TryAnswer(wait)) _waits.Add(wait.Id, wait);
         return null;
@@ -100,6 +106,12 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
         if (level < wait.Level && call.Now.Ticks < wait.Deadline && !acks.LacksOnlyDownOwners(bucket, wait.Writes)) return false;
         var isHere = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                level >= wait.Level || call.Now.Ticks >= wait.Deadline || call.Placement.LiveMembers != call.Placement.Map.Members.Length,
+                "a write is acknowledged with too few copies only after a timeout or while a member is down");
+        }
         Reply(wait, isHere ? wait.AnswerAt(level) : OwnerRefusals.NotOwner);
         return true;
     }

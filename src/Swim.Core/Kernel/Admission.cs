@@ -48,6 +48,8 @@ internal sealed class Admission(long bytesMax = Admission.BytesMax)
     {
         _waiting.Remove(place);
         _bytes -= place.Value.Bytes;
+        if (Assertions.Enabled)
+            Assertions.Check(_bytes >= 0 && (_waiting.Count > 0 || _bytes == 0), "the waiting bytes are those of the waiting submissions");
         AdvanceTo(now.Ticks / SlotTicks);
         if (isAnswered) _answers[_slot % Slots]++;
     }

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Kernel;
 
@@ -47,6 +48,12 @@ public sealed class HeldOutputs
         output = null;
         if (!_held.TryPeek(out var next) || next.Position > Durable) return false;
         output = _held.Dequeue().Output;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _held.Count == 0 || _held.Peek().Position >= next.Position,
+                "held outputs are released in the order of the log");
+        }
         return true;
     }
 }

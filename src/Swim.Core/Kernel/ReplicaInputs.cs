@@ -155,6 +155,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     /// <summary>Ends the turn: plans, serves the commands that this node has sent to itself, and creates the log record.</summary>
     public void End()
     {
+        if (Assertions.Enabled) Assertions.Check(!_call.IsDiskFull, "no turn is committed while the disk is full");
         _replicator.Settle();
         do Plan();
         while (parts.Commands.Relay.DeliverLocal(parts.Commands.Server) && _store.HasChanged);

@@ -335,6 +335,12 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         for (var at = 0; at < outputs.Count; at++)
         {
             var output = outputs[at];
+            if (Assertions.Enabled)
+            {
+                Assertions.Check(
+                    held || output is not Persist,
+                    "a log record comes only from the replica, and never while the disk is full");
+            }
             if (output is Persist persist) NoteRecord(++Appended, persist.Buckets);
             if (NeverWaits(output)) _out.Enqueue(output);
         }
@@ -344,6 +350,12 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         {
             var output = joined[at];
             if (NeverWaits(output)) continue;
+            if (Assertions.Enabled)
+            {
+                Assertions.Check(
+                    held ? !replica.HasOpenTurn : replica.StandsStill || output is not Answer,
+                    "a reply waits for the log record of its turn unless the disk is full");
+            }
             if (held) _held.Hold(Appended, output);
             else Emit(output);
         }
@@ -357,6 +369,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     private void Release()
     {
         while (_held.TryRelease(out var released)) Emit(released!);
+        if (Assertions.Enabled)
+            Assertions.Check(_held.Count == 0 || Durable < Appended, "outputs are held only while an appended record is not yet durable");
     }
 
     private void NoteRecord(long position, TouchedBuckets buckets)

@@ -420,6 +420,12 @@ internal sealed class Replicator
     private void OnExchanged(EndedExchange ended)
     {
         var (peer, exchange, hasAll) = ended;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !hasAll || (exchange.IsOnOneRing && exchange.Pending.Count == 0 && exchange.Queue.Count == 0),
+                "the horizon advances only with an exchange that fetched every bucket on one ring");
+        }
         if (hasAll) Collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
         if (hasAll && !exchange.IsMend) Settling.OnExchanged(peer, exchange.Ring);
         if (hasAll && !exchange.IsMend) Copied.OnCopied(peer, exchange.Ring);
@@ -489,6 +495,8 @@ internal sealed class Replicator
             if (frame.Cells.Any(MayLackEarlier)) Repairer.Hasten(writer, frame.Bucket);
         }
 
+        if (Assertions.Enabled)
+            Assertions.Check(ack.BeyondGap == default || ack.BeyondGap.First > ack.SeenUpTo + 1, "an acknowledged range lies beyond a gap");
         _call.Send(writer, ack);
 
         // `Find` returns null for a tombstone, which needs no earlier write.

@@ -226,6 +226,12 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
 
     private void OnSilence(Probe probe, Now now, Outbox outbox)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                probe.Purpose == ProbePurpose.Watch && probe.RepeatSeq != 0,
+                "only a check that has also probed indirectly can lead to a suspicion");
+        }
         // A refused connection is a response from the network, so this node is neither isolated nor slow. But if the member has sent a
         // packet too, it is just starting.
         if (probe.IsRefused && !roster.Traffic.IsHeardSince(probe.Target, probe.StartedTicks))

@@ -191,6 +191,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     {
         Own.Record = own;
         Table.Merge(own);
+        if (Assertions.Enabled)
+            Assertions.Check(Table.Find(own.Id) == own, "a new local record supersedes every known record of this node");
         News.Offer(own);
         NoteChange(now);
     }
@@ -306,6 +308,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     // Merges another member's record, and updates everything that depends on the table.
     private void Accept(MemberRecord record, RecordSource source, Now now, Outbox outbox, ReadOnlySpan<NodeId> reporters = default)
     {
+        if (Assertions.Enabled) Assertions.Check(record.Id != Own.Record.Id, "only this node itself changes its own record");
         var known = Table.Find(record.Id);
         if (known is not null && known.Standing == record.Standing && !known.Meta.HasAddressOf(record.Meta))
             _conflicts.Note(record.Id, known.Meta, record.Meta, now, outbox);
@@ -320,6 +323,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         Sort(record);
         if (record.State == MemberState.Suspect) OnSuspect(record.Id, reporters, now, outbox);
         else _suspicions.End(record.Id);
+        if (Assertions.Enabled)
+            Assertions.Check(_suspicions.Count <= Live.Count + Foreign.Count, "suspicions run only for members that are up");
         if (known is not null || source != RecordSource.PushPullOfJoiner) News.Offer(record, _suspicions.ReportersOf(record.Id).Span, isShort: IsOfSameLife(known, record.Standing) && known!.Meta == record.Meta);
         // A member that is already suspect when it is first seen has still joined.
         if (record.State == MemberState.Suspect && known?.Epoch != record.Epoch) outbox.Notify(JoinOf(record));

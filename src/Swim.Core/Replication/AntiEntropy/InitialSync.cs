@@ -188,6 +188,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         wait.Buckets.Remove(bucket);
         if (wait.Buckets.IsEmpty) _waits.Remove(peer);
         var progress = _buckets[bucket];
+        if (Assertions.Enabled) Assertions.Check(progress.Left > 0, "a bucket counts every peer that is awaited for it");
         progress.IsAnswered |= isAnswered;
         if (--progress.Left == 0) _done.Add(bucket);
     }

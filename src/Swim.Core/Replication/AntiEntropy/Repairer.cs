@@ -205,6 +205,7 @@ internal sealed class Repairer(
             theirs = Under(from, cells.Frame.Bucket, cells.Request) is { } repair ? repair.LearnedAtEnd(theirs) : null;
         if (cells.Since is { IsEmpty: false } since && store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) theirs = null;
         var frame = cells.Frame with { Context = theirs };
+        if (Assertions.Enabled) Assertions.Check(cells.Last || frame.Context is null, "a context is learned only with the last page");
         if (Under(from, frame.Bucket, cells.Request) is not { } awaited) return frame;
         awaited.NewBytes = _pace.NewBytesOf(cells.Frame);
         awaited.IsFromPartialCopy |= !cells.Last && cells.Frame.Cells.Any(cell => cells.Frame.Context?.Contains(cell.Dot) == false);
@@ -321,6 +322,8 @@ internal sealed class Repairer(
     // much.
     private void Finish(NodeId peer, RepairExchange exchange, BucketRepair repair, RepairCells cells, DotContext theirs)
     {
+        if (Assertions.Enabled)
+            Assertions.Check(cells.Last && repair.Request == 0, "a bucket is finished only by the last page, with no request outstanding");
         // A peer that is only handing the bucket off needs none of its cells.
         if (store.Find(repair.Bucket) is { } bucket && call.Placement.Holds(peer, repair.Bucket))
         {
@@ -389,6 +392,12 @@ internal sealed class Repairer(
 
     private void AskNext(NodeId peer, BucketRepair repair)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _open.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(repair.Bucket) == repair && !repair.IsWaiting,
+                "a page is requested only for an active bucket of the open exchange");
+        }
         repair.Request = ++_requests;
         var seen = repair.IsWhole ? null : store.Find(repair.Bucket)?.Context.Clone();
         var old = repair.After is null ? refusals.ToAskAbout(repair.Bucket) : [];
@@ -473,7 +482,14 @@ internal sealed class Repairer(
             AskNext(peer, repair);
         }
 
+        if (Assertions.Enabled) Assertions.Check(exchange.Pending.Count <= Window, "the buckets in progress never exceed the window");
         if (exchange.Pending.Count > 0 || exchange.Queue.Count > 0) return;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                exchange.Started && _open.GetValueOrDefault(peer) == exchange,
+                "only the open exchange completes, and only after its digests have arrived");
+        }
         _open.Remove(peer);
         _timeouts.OnCompleted(peer);
         _ended.Enqueue(new EndedExchange(peer, exchange, HasAll: exchange.IsOnOneRing));

@@ -45,6 +45,8 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
             group ask by owner;
         foreach (var ofOwner in asks)
         {
+            if (Assertions.Enabled)
+                Assertions.Check(ofOwner.All(ask => ask.Tail.Term.Planner == call.Self), "a planner requests votes only for its own term");
             foreach (var part in ofOwner.Chunk(TermAsks.CountMax)) call.Send(ofOwner.Key, new TermAsks(call.Placement.Map.Fingerprint, part));
         }
 
@@ -67,6 +69,12 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
 
         serials.Sort();
         var size = quorums.SizeOf(lead.Root.Bucket);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                2 * size > serials.Count || call.Placement.Partner is not null,
+                "a quorum is a majority of the owners, except in a cluster of two");
+        }
         return size > serials.Count ? 0 : Math.Min(serials[^size], ofCaughtUp);
     }
 

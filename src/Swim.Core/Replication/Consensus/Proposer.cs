@@ -184,6 +184,12 @@ internal sealed class Proposer(
         if (!quorums.IsReachable(lead.Root.Bucket)) return;
         if (lead.Stage == LeadershipStage.Waiting) TakeTerm(lead);
         if (lead.Stage == LeadershipStage.Preparing) OpenTerm(lead);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                lead.TailSerial is null ? lead.Stage != LeadershipStage.Opening : lead.TailSerial > lead.FirmSerial,
+                "an entry stays pending exactly until its serial is confirmed");
+        }
         if (lead.Stage >= LeadershipStage.Opening) NoteFirm(lead, ballots.Count(lead));
     }
 
@@ -199,6 +205,12 @@ internal sealed class Proposer(
         var copy = new RunCopy(lead.Root);
         var round = Term.Max(lead.Term, copy.Term).Round;
         if (call.Now.Ticks < lead.PausedUntilTicks || copy.IsOutranked || round == Term.RoundMax) return;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                lead.Votes.Count == 0 && lead.Tail is null && lead.TailSerial is null,
+                "a new term starts without the votes or entries of an earlier term");
+        }
         lead.Stage = LeadershipStage.Preparing;
         lead.Term = new Term(round + 1, call.Self);
         lead.Basis = (catchUp.RingCount, store.Writer);
@@ -222,10 +234,22 @@ internal sealed class Proposer(
             method.Invalidate();
             Write(lead, method.Chain.Head, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
         }
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                lead.Stage < LeadershipStage.Opening || 1 + lead.Votes.Count >= quorums.SizeOf(lead.Root.Bucket),
+                "a term is opened only with a quorum of votes");
+        }
     }
 
     private void Write(Leadership lead, JournalEntry? previous, ulong id, Blob body, int? rewindsTo = null)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                lead.Stage >= LeadershipStage.Opening && lead.Term.Planner == call.Self,
+                "an entry is written only in a term that this node has prepared");
+        }
         var entry = new JournalEntry(id, new EntryRank(lead.Term, (previous?.Number ?? 0) + 1), previous?.Id ?? 0, body.Length)
         {
             RewindsTo = rewindsTo,
@@ -238,6 +262,7 @@ internal sealed class Proposer(
     private void NoteFirm(Leadership lead, long serial)
     {
         if (serial <= lead.FirmSerial) return;
+        if (Assertions.Enabled) Assertions.Check(serial <= lead.Serial, "a quorum confirms only requests that were sent");
         lead.FirmSerial = serial;
         lead.ProgressTicks = call.Now.Ticks;
         if (lead.TailSerial <= serial) MarkFirm(lead);
@@ -266,6 +291,14 @@ internal sealed class Proposer(
 
     private void MarkFirm(Leadership lead)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                1 + lead.Votes.Values.Count(received => received.Vote.Serial >= lead.TailSerial) >= quorums.SizeOf(lead.Root.Bucket),
+                "an entry is committed only with a quorum of votes");
+        }
+        if (Assertions.Enabled)
+            Assertions.Check(lead.Tail is not null && lead.Tail.Rank.Term == lead.Term, "a planner commits only an entry of its own term");
         // Each term has its own register, so that if the journal ever forks, both branches can be detected.
         writes.Write(new CellKey(lead.Root.Id, CellKind.FirmEntry, lead.Term.Key with { C = store.Writer }), FirmEntry.Encode(lead.Tail!));
         lead.TailSerial = null;

@@ -19,6 +19,7 @@ internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, 
     {
         if (asks.Ring != call.Placement.Map.Fingerprint) return;
         catchUp.Hasten();
+        if (Assertions.Enabled) Assertions.Check(!catchUp.IsDone || catchUp.MayVote, "a node that reports that it has caught up may vote");
         var votes = asks.Asks.Select(ask => VoteOn(planner, ask)).OfType<TermVote>().ToList();
         if (votes.Count > 0) call.Send(planner, new TermVotes(asks.Ring, catchUp.IsDone, votes));
     }
@@ -45,6 +46,12 @@ internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, 
 
         var hasEntry = ask.Tail.Number > 0;
         if (term != ask.Tail.Term || !copy.Has(hasEntry ? ask.Tail : default, ask.Writes)) return null;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                catchUp.MayVote && call.Placement.Map.IsHomeOwner(root.Bucket, call.Self),
+                "only a home owner that is allowed to vote confirms a request");
+        }
         return new TermVote(ask.Run, term, ask.Serial, copy.Head, hasEntry ? [] : copy.Writes(store.Writer));
     }
 }

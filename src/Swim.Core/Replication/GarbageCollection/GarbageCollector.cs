@@ -142,6 +142,12 @@ internal sealed class GarbageCollector(
     {
         if (!readiness.IsReady) return;
         var horizon = store.Writers.Horizon = _horizon.Value;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                horizon == HlcTimestamp.Zero || horizon.PhysicalMs <= _horizon.SlowestMs,
+                "the horizon never passes the time of the oldest repair with any member");
+        }
         Watch(horizon);
         origins.Tend();
         if (store.System.Pause.IsOn) return;
@@ -219,7 +225,15 @@ internal sealed class GarbageCollector(
 
     private int Collect(Bucket bucket, HlcTimestamp horizon, int most)
     {
+        if (Assertions.Enabled)
+            Assertions.Check(readiness.IsReady && !store.System.Pause.IsOn, "only a ready node of a running cluster collects workflows");
         var due = bucket.Workflows.Where(cells => call.Plans(cells) && IsDue(cells, horizon)).Take(most).ToList();
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                due.TrueForAll(static cells => cells.Lineage is not null || ScheduleVersions.IsSchedule(cells.Id) || cells.Run!.Outcome.IsTerminal()),
+                "a collected run has finished");
+        }
         foreach (var cells in due)
         {
             if (ScheduleVersions.IsSchedule(cells.Id)) CollectSchedule(cells);
@@ -237,6 +251,18 @@ internal sealed class GarbageCollector(
 
     private void CollectWorkflow(WorkflowCells cells)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                cells.Lineage is not null || cells.Created < store.Writers.Horizon,
+                "a collected top-level workflow is older than the horizon");
+        }
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                cells.Lineage is not null || acks.IsEverywhere(cells.Bucket, cells.Version),
+                "every home owner has all cells of a collected top-level workflow");
+        }
         var outcome = cells.Run?.Outcome is { } end && end.IsTerminal() ? end : WorkflowState.Cancelled;
         writes.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(cells.Created, outcome)));
         call.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));
@@ -320,6 +346,12 @@ internal sealed class GarbageCollector(
         // The tombstone keeps the key reserved while a child remains. Otherwise a later use of the key would adopt that child.
         if (dropped.Count > 0) dropped = [.. dropped.Except(EarlierUses.ChildrenLeftOf(bucket, dropped).Select(static one => one.RootId))];
         if (dropped.Count > 0) store.Forget(new Forgetting(bucket.Number, horizon, dropped, []));
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                dropped.Count == 0 || bucket.Forgotten.Floor >= horizon,
+                "dropping a tombstone raises the low-water mark to the horizon");
+        }
     }
 
     // The tombstone's own timestamp must be older than the horizon too. So for at least the grace period, it shows that the workflow

@@ -106,6 +106,12 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
 
     private void SetAside(int bucket, List<WorkflowId> refused)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !IsJoining && OtherOwners(bucket).TrueForAll(hasCopiedFrom),
+                "a rejected workflow is quarantined only after a repair with every other owner has shown no join");
+        }
         // Children are quarantined with their root. Finished children are never checked, and would be mistaken for children of a later use
         // of the key.
         var roots = refused.ToHashSet();

@@ -71,6 +71,7 @@ internal sealed class Gossip(Prng prng)
 
         _bytes -= _heard.Where(static heard => heard.RoundsDone >= Rounds).Sum(static heard => heard.Bytes);
         _heard.RemoveAll(static heard => heard.RoundsDone >= Rounds);
+        if (Assertions.Enabled) Assertions.Check(_heard.Count > 0 || _bytes == 0, "an empty gossip queue counts no bytes");
         return new GossipRound([.. messages.Select(static message => (message.Key, (IReadOnlyList<Rumour>)message.Value))], sync);
     }
 

@@ -122,6 +122,12 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     {
         if (!_giving.TryGetValue(answer.Bucket, out var giving) || store.Find(answer.Bucket) is not { } bucket) return;
         if (!giving.Homes.TryGetValue(from, out var home) || home.Request != answer.Request) return;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                call.Placement.Map.IsHomeOwner(answer.Bucket, from),
+                "a response counts only for an offer that was made on the current ring");
+        }
         home.Request = 0;
         if (!answer.IsHome || call.Placement.Holds(answer.Bucket)) return;
         if (!Covers(answer, bucket, home.HasGiven)) Give(from, bucket, answer, home);
@@ -203,6 +209,13 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     private bool TryDrop(Bucket bucket)
     {
         if (!store.CanDrop(bucket.Number) || !IsWithAll(bucket)) return false;
+        if (Assertions.Enabled) Assertions.Check(!call.Placement.Holds(bucket.Number), "a node never drops a bucket that it should store");
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                IsEmpty(bucket) || _giving[bucket.Number].Homes.Values.Count(ack => ack.AckedSignature == bucket.Signature()) == call.Placement.Map.Replicas,
+                "a handoff drops data only after every home owner has it");
+        }
         _giving.Remove(bucket.Number);
         DroppedCount++;
         store.Drop(bucket.Number);

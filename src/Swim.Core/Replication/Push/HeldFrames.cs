@@ -62,6 +62,8 @@ internal sealed class HeldFrames
         _held.Remove(key);
         _bytes -= held.Bytes;
         foreach (var cell in held.Frame.Cells) Forget(cell.Digest);
+        if (Assertions.Enabled)
+            Assertions.Check(_held.Count > 0 || (_bytes == 0 && _cells.Count == 0), "an empty frame buffer counts no bytes and no cells");
         (from, message) = (held.From, held.Message);
         return true;
     }

@@ -65,6 +65,12 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 
                 var progress = ProgressOf(frame.Bucket, peer);
                 if (progress.Sent == progress.Answered) progress.SentTicks = call.Now.Ticks;
+                if (Assertions.Enabled)
+                {
+                    Assertions.Check(
+                        progress.Sent <= frame.SeqTo,
+                        "the writes of a bucket are pushed in the order of their sequence numbers");
+                }
                 progress.Sent = frame.SeqTo;
                 UpdateUnanswered(frame.Bucket, peer, progress);
             }
@@ -131,6 +137,12 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     /// <summary>Records that repair has found the peer's durable copy of the bucket equal to this node's current one.</summary>
     public void OnEqual(NodeId peer, Bucket bucket)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !IsReplicatedTo(peer, bucket.Number, bucket.Version + 1),
+                "recorded progress never refers to a later version of a bucket than this node has");
+        }
         ProgressOf(bucket.Number, peer).EqualAt = bucket.Version;
         OnAck(peer, bucket.Number, store.Writer, bucket.Context.SeenUpTo(store.Writer));
     }
@@ -203,6 +215,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         {
             if (call.Placement.IsDown(peer)) continue;
             var progress = _progress[(bucket, peer)];
+            if (Assertions.Enabled) Assertions.Check(progress.Answered < progress.Sent, "only an unacknowledged push can be overdue");
             if (call.Now.Since(progress.SentTicks) < call.Settings.PushTimeout) continue;
             progress.SentTicks = call.Now.Ticks;
             overdue.Add((bucket, peer));

@@ -79,6 +79,12 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
 
     private void Retire(Bucket bucket, List<(ulong Writer, ulong Seq)> ready)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                ready.TrueForAll(entry => entry.Writer != store.Writer && store.Writers.IsSuperseded(entry.Writer)),
+                "only a superseded writer ID is retired, and never the current one");
+        }
         store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], []) { Retired = ready });
         RetiredCount += ready.Count;
         _ready.Remove(bucket.Number);

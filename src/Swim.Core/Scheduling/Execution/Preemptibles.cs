@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Planning;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Execution;
@@ -44,6 +45,7 @@ internal sealed class Preemptibles
     {
         if (!Load.YieldsTo(priority)) return null;
         var attempt = _running.Values[^1].Max.Id;
+        if (Assertions.Enabled) Assertions.Check(_priorities[attempt] > priority, "only an attempt with a lower priority is preempted");
         Remove(attempt);
         _stopping.Add(attempt);
         return attempt;

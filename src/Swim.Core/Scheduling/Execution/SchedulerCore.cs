@@ -239,6 +239,14 @@ public sealed class SchedulerCore
 
     private void BeginOrHandBack(ExecutorCall call, NodeId from, Dispatch dispatch)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !_running.ContainsKey(dispatch.Attempt) && !_workers.Attempts.Runs(dispatch.Attempt) && !_ended.Has(dispatch.Attempt),
+                "an attempt that is running or has an outcome is not started again");
+        }
+        if (Assertions.Enabled)
+            Assertions.Check(dispatch.ExecutorEpoch == call.Placement.Epoch, "an attempt starts only in the epoch that its claim names");
         var isExpired = dispatch.LeaseUntilUnixMs > 0 && call.Now.WallMs >= dispatch.LeaseUntilUnixMs;
         var mayBegin = !isExpired && !IsDraining && !_leases.IsTurnedAway(dispatch.Attempt);
         if (mayBegin && (dispatch.ForWorker is null ? TryBegin(call, from, dispatch) : _workers.TryAssign(call, from, dispatch))) return;

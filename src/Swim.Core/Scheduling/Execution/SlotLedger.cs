@@ -99,6 +99,12 @@ public sealed class SlotLedger(int slots)
     {
         var free = IsClosed ? 0 : idle - (int)Math.Min(slots, Outstanding);
         for (; free > 0 && (ServeNeed() ?? ServeWish()) is { } next; free--) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                IsClosed || idle > slots || Math.Min(slots, Outstanding) + free == idle,
+                "each idle slot is either free or granted to exactly one planner");
+        }
         return Report(free, allowsReserve: true);
     }
 

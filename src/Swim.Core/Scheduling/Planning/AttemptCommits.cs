@@ -164,6 +164,12 @@ internal sealed class AttemptCommits(
             return;
         }
 
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                status is null || status.Generation == attempt.Generation,
+                "a success is stored only against the status of its own generation");
+        }
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
         cells.Run!.LastResultBytes = outcome.Output.Length;
         if (writes.Memory.FailureOfResult(cells, outcome.Output.Length) is not { } full)
@@ -198,6 +204,12 @@ internal sealed class AttemptCommits(
         var attempt = report.Attempt;
         if (status is not null && (status.State.IsTerminal() || status.Attempt > attempt.Attempt)) return;
         if (status is not null && cells.HasEnded(task.Index, attempt.Generation, attempt.Attempt)) return;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                cells.StatusOf(task.Index) is not { Rank: > 0 } current || current.Generation < attempt.Generation,
+                "a finished task gets no further failure in the same generation");
+        }
         ends.FailAttempt(executor, cells, task, report);
     }
 

@@ -399,6 +399,12 @@ internal sealed class Planner
 
     private NextAttempt? FailOrRetryLost(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                cells.HasEnded(task.Index, status.Generation, status.Attempt),
+                "a lost attempt is recorded before its task fails or is retried");
+        }
         Claims.Forget(cells.Id, task.Index);
         if (task.AtMostOnce) _ends.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
         else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why)
@@ -409,6 +415,7 @@ internal sealed class Planner
 
     private NextAttempt? RetryLost(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
+        if (Assertions.Enabled) Assertions.Check(!task.AtMostOnce, "a task that runs at most once is not retried after a loss");
         var pause = Losses.PauseOf(cells, task, status.Generation);
         // The next attempt may wait long for votes or a slot, and the task must not appear to be running meanwhile.
         if (cells.Level >= Scheduling.Level || cells.Definition!.Consistency == WorkflowConsistency.Majority)

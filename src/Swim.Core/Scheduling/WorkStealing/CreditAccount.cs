@@ -93,6 +93,12 @@ internal sealed class CreditAccount(ulong epoch)
         var (waiting, reserve, bids) = wanted;
         var isOutbid = bids is [var best, ..] && !MaySpendOn(best.Precedence.Priority);
         _returned += Math.Max(0, Available - (_isRecalled || isOutbid ? 0 : waiting + reserve));
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                Held >= 0 && Used + _returned + Held <= _granted,
+                "a planner never spends or returns more credits than it was granted");
+        }
         // The executor counts reserved credits against the first bid, so that bid is increased to make up for them.
         if (bids is [var first, ..]) bids[0] = first with { Count = first.Count + Held };
         var demand = new CreditDemand(plannerEpoch, epoch, waiting + Held, reserve, Used, _returned) { Bids = bids };

@@ -67,6 +67,12 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
         }
 
         chosen ??= OwnForBrief(best, wish) ?? ByStrategy(best, taskHash, wish);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                chosen.Account.Available > 0 && candidates.TierOf(chosen) is not null,
+                "a task gets only a promised slot that can run it");
+        }
         chosen.LastTurn = ++_turns;
         if (wish.Strategy == Strategy.Learned) offers.Reorder(wish, _turns);
         return chosen.Source;

@@ -1,4 +1,5 @@
 using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
@@ -65,6 +66,12 @@ public sealed partial class Bucket
     /// <summary>Indexes an entry that has been written to a history file, and removes its workflows and tombstones from memory.</summary>
     internal void Seal(PackAddress address, PackOutline outline, long version)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !outline.Places.Any(place => IsLoaded(place)),
+                "cells that belong to a loaded entry are not archived a second time");
+        }
         Sealed ??= new SealedPart(Number, Commons);
         Sealed.Add(address, outline);
         Sealed.Version = Math.Max(Sealed.Version, version);

@@ -295,6 +295,7 @@ public sealed partial class Bucket
         Thaw(tombstone.Key.Workflow.Place);
         Version++;
         Take(tombstone.Key.Workflow);
+        if (Assertions.Enabled) Assertions.Check(Find(tombstone.Key.Workflow) is null, "a tombstone replaces all cells of its workflow");
         return true;
     }
 

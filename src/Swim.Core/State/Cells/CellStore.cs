@@ -267,6 +267,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var isTakenIn = frame.Writer != 0 && seen < frame.SeqTo && (frame.SeqFrom <= seen + 1 || frame.SeqTo - frame.SeqFrom < GapSpanMax);
         var advances = isTakenIn && bucket.Context.AddRange(frame.Writer, frame.SeqFrom, frame.SeqTo);
         var learns = frame.Context is not null && bucket.Context.Merge(frame.Context);
+        if (Assertions.Enabled)
+            Assertions.Check(bucket.Context.SeenUpTo(frame.Writer) >= seen, "merging a frame never removes writes from the causal context");
         if (applied.Count == 0 && !learns && !advances) return false;
         _record.AddReceived(applied.Count == frame.Cells.Count ? frame : frame with { Cells = applied });
         _unsaved.Add(frame.Bucket);

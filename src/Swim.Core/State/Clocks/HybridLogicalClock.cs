@@ -69,6 +69,12 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
         var wall = HlcTimestamp.From(now.WallMs, 0);
         Last = wall > Last ? wall : Last.Next();
         if (Last > Bound) Bound = HlcTimestamp.From(Last.PhysicalMs + BoundAheadMs, 0);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                Last >= wall && Last <= Bound,
+                "a new timestamp lies between the wall clock and the bound that the log stores");
+        }
         return Last;
     }
 
@@ -80,6 +86,12 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     {
         var verdict = Judge(now, remote);
         if (verdict == SkewVerdict.Accept && remote > Last) Last = remote;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                verdict != SkewVerdict.Accept || Last.Next() > remote,
+                "the next timestamp is later than every timestamp that the clock has accepted");
+        }
         return verdict;
     }
 

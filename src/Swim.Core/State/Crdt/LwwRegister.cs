@@ -1,5 +1,6 @@
 using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
@@ -35,6 +36,12 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     {
         var spot = cells.Locate(kind, subkey);
         var old = cells.At(spot);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                old is null || Math.Sign(Compare(old, write)) == -Math.Sign(Compare(write, old)),
+                "the same write wins whichever of the two arrives first");
+        }
         return old is not null && Compare(old, write) >= 0 ? null : new CellChange(spot, old);
     }
 

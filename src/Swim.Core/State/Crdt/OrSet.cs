@@ -1,4 +1,5 @@
 using Swim.Core.Crdt;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
@@ -35,6 +36,8 @@ internal readonly struct OrSet(CellList cells, int task)
         var change = Adds.Merge(add);
         if (change is not { Replaced: null } added || IsFirst(added.Spot)) return change;
         var observed = Elements.Append(add).ToList();
+        if (Assertions.Enabled)
+            Assertions.Check(observed.Count <= ResultValue.PerTaskMax + 1, "a task never stores more results than the limit");
         return observed.Count <= ResultValue.PerTaskMax ? added : added with { Removed = observed.Max(RunOrder.OfResults) };
     }
 

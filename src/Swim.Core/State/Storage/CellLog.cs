@@ -138,6 +138,12 @@ public sealed class CellLog : IDisposable
     {
         Invariant.Holds(!_isBroken, "a log is not used after its disk failed");
         if (_pendingLength == 0) return;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                DurablePosition < Position && _segment.HasRoom(_pendingLength),
+                "a flush writes only new records, and stays within the preallocated segment");
+        }
         Guarded(() =>
         {
             _segment.File.Write(_segment.End, _pending.AsSpan(0, _pendingLength));
@@ -245,6 +251,7 @@ public sealed class CellLog : IDisposable
     private void RollOver(int size)
     {
         Flush();
+        if (Assertions.Enabled) Assertions.Check(DurablePosition == Position, "a segment is durable before the next one is created");
         var header = new SegmentHeader(_options.Owner, Position + 1);
         var bytes = Math.Max(NextBytes, SegmentHeader.Size + size);
         if (bytes > NextBytes) GiveUpNext();

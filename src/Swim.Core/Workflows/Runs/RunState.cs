@@ -222,6 +222,7 @@ public sealed class RunState
     /// </summary>
     public IEnumerable<int> TakeTouched()
     {
+        if (Assertions.Enabled) Assertions.Check(_toDerive.Count == 0, "the planner never sees partially derived states");
         if (!IsTouched) return [];
         var (touched, isAll) = (_touched, _isAllTouched);
         (_touched, _isAllTouched) = (null, false);
@@ -371,6 +372,12 @@ public sealed class RunState
             var (before, ending) = (_states[task], Rules[task]);
             var after = Derive(task);
             if (before != after) Move(task, before, after);
+            if (Assertions.Enabled)
+            {
+                Assertions.Check(
+                    after.IsTerminal() == (Rules[task] != Ending.Open),
+                    "dependents see a task as finished exactly when its state is final");
+            }
             if (!IsHandler(task)) _firstFailed = null;
             var isNews = task == changed || before != after || ending != Rules[task];
             if (Comparisons is not null || Shown is not null) Tell(task, isNews && (before.IsTerminal() || after.IsTerminal()));
@@ -393,9 +400,12 @@ public sealed class RunState
 
     private void Move(int task, TaskState before, TaskState after)
     {
+        if (Assertions.Enabled)
+            Assertions.Check(_states[task] == before && _counts[(int)before] > 0, "a task leaves the state under which it is counted");
         _states[task] = after;
         _counts[(int)before]--;
         _counts[(int)after]++;
+        if (Assertions.Enabled) Assertions.Check(_counts.Sum() == _states.Length, "the counts by state add up to the number of tasks");
         Touch(task);
     }
 

@@ -253,6 +253,12 @@ internal sealed class RunTable
         Update(_open, RunSets.MayHaveWork);
         Update(_openMethods, RunSets.Method);
         Update(_withAttempts, RunSets.HasAttempts);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _openMethods.Count <= _runningCount && _runningCount <= _open.Count,
+                "every running workflow is among those that may need planning");
+        }
 
         void Update(PagedSet<WorkflowId> set, RunSets which)
         {

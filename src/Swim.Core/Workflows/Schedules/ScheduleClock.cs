@@ -125,6 +125,12 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
 
     private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueTick due)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !entry.IsFiring && (due.IsBackfill || due.TickMs > schedule.FromMs),
+                "a schedule fires one occurrence at a time, and none that it has handled");
+        }
         var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
         (entry.IsFiring, _firing) = (true, _firing + weight);
         if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = call.Now.WallMs;
@@ -136,6 +142,7 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
 
         void OnDone(string? problem)
         {
+            if (Assertions.Enabled) Assertions.Check(entry.IsFiring && _firing >= weight, "each firing completes only once");
             (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - weight);
             // The longer an occurrence has been tried, the less often it is retried. Its age must not count instead, or a schedule with a
             // short period would never catch up.

@@ -1,3 +1,5 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Execution.Workers;
 
 /// <summary>
@@ -28,6 +30,12 @@ internal sealed class SharedSlots(int count)
         for (; free > 0 && NextToServe() is { } next; free--)
         {
             next.Group.Ledger.GrantOne();
+            if (Assertions.Enabled)
+            {
+                Assertions.Check(
+                    _pools.Sum(HeldBy) <= count,
+                    "running attempts and credits together never exceed the total slots of a worker");
+            }
             _preempting.Remove(next);
             _pools.Remove(next);
             _pools.Add(next);

@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Pools;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Execution.Workers;
 
@@ -58,6 +59,12 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
         (slots.Busy, slots.IsOffered, slots.Turn) = (slots.Busy + more, slots.Worker.TakesTasks, ++_lastTurn);
         if (slots.Idle > 0) _withRoom.Add(slots);
         Count(slots, 1);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                slots.Busy >= 0 && _idle >= 0 && _idle <= _offered,
+                "the idle slots of a group are among those that its workers offer");
+        }
     }
 
     /// <summary>

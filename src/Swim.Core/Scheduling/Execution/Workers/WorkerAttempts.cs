@@ -29,6 +29,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     /// <summary>Assigns a dispatched attempt to a worker.</summary>
     public void Assign(ExecutorCall call, NodeId planner, Dispatch dispatch, WorkerSlots slots)
     {
+        if (Assertions.Enabled) Assertions.Check(slots.Idle > 0, "an attempt is assigned only to a worker with an idle slot");
         var timeout = dispatch.Timeout > TimeSpan.Zero ? dispatch.Timeout : slots.Handlers[dispatch.Tool].Timeout;
         if (timeout == TimeSpan.Zero) timeout = WorkflowDefaults.Timeout;
         var attempt =
@@ -215,6 +216,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
 
     private void End(ExecutorCall call, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) how, ResultInput? result)
     {
+        if (Assertions.Enabled) Assertions.Check(!attempt.HasEnded, "an attempt finishes and frees its slot only once");
         attempt.HasEnded = true;
         attempt.LateResult = result?.Kind == AttemptOutcomeKind.Succeeded && how.Kind != AttemptOutcomeKind.Succeeded ? result : null;
         attempt.HasMoreToSay = result is null || attempt.LateResult is not null;

@@ -68,6 +68,12 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
             SentTicks = call.Now.Ticks,
         };
         if (store.Find(attempt.Workflow)?.Submission is { Voters.Count: > 0 } submission) claim.Ballot = new MajorityBallot(attempt, submission.Voters, call.Placement);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _claims.Count == _claimOf.Count && !_claimOf.ContainsKey((attempt.Workflow, attempt.Task)),
+                "a task has at most one tracked claim");
+        }
         _claimOf[(attempt.Workflow, attempt.Task)] = attempt;
         return _claims[attempt] = claim;
     }

@@ -76,6 +76,12 @@ internal sealed class ClaimGrants(
     public void Claim(NextAttempt next, Turn turn)
     {
         if (Admit(next, hasSlot: turn.Wish is not null) is not { } terms) return;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                terms.Failure is not null || waiting.Gates.WhyHeld(terms.Ref) is null,
+                "a task gets a slot only after all its limits have admitted it");
+        }
         Oldest.OnStart(next);
 
         // A task without a slot preference has left the queue because it waited too long for a slot.
@@ -229,6 +235,21 @@ internal sealed class ClaimGrants(
     private void Grant(NextAttempt next, Order order)
     {
         var (cells, task, generation, number) = next;
+        if (Assertions.Enabled) Assertions.Check(cells.Run!.IsReady(task), "a task is claimed only when its dependencies allow it");
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !cells.IsPaused && !store.System.Pause.IsOn && store.System.Pause.Pools.PauseOf(cells, task) is null,
+                "a paused workflow, pool or handler is not claimed");
+        }
+        if (Assertions.Enabled)
+            Assertions.Check(number > 1 || !cells.Run!.Stops(task), "a task does not start after its workflow was stopped");
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                cells.StatusOf(task.Index) is not { } prior || (prior.Rank == 0 && prior.Generation == generation && prior.Attempt <= number),
+                "a claim never follows an outcome or a later attempt");
+        }
         var given = StaleInputs.Winners(cells, task);
         var detail = TaskStatusDetail.Empty with { Executor = order.Slot.Executor, ExecutorEpoch = order.Slot.Epoch };
         var status = new TaskStatus(generation, TaskState.Claimed, number, order.Timestamp, call.Self, detail);
@@ -240,6 +261,7 @@ internal sealed class ClaimGrants(
         if (order.Home is { } home && home != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, home);
         var claim = claims.Watch(attempt, status);
         claim.Learners = OutcomeObserversOf(next, order.Slot);
+        if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) >= 0, "a dispatch follows its stored claim");
         var dispatch = Dispatches.Of(call, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (task.IsReplayed) dispatch = decisions.Ask(cells, dispatch);
         claims.Large.Add(claim, cells);
@@ -255,6 +277,7 @@ internal sealed class ClaimGrants(
             return;
         }
 
+        if (Assertions.Enabled) Assertions.Check(!next.NeedsVotes, "a majority task is not dispatched before most owners have its claim");
         claim.Dispatch = dispatch;
         call.Send(order.Slot.Executor, dispatch);
     }

@@ -20,6 +20,7 @@ internal static class Dispatches
     /// <summary>Builds the dispatch of a claimed attempt. The caller sets its credit count.</summary>
     public static Dispatch Of(ReplicaCall call, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
     {
+        if (Assertions.Enabled) Assertions.Check(arguments.Failure is null, "an attempt is dispatched only with resolved arguments");
         var task = cells.Definition!.Tasks[attempt.Task];
         var key = EffectWriter.KeyOf(cells, attempt);
         var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && call.Placement.LevelOf(slot.Executor) >= Scheduling.Level;

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
 using Swim.Core.Runs;
 
 namespace Swim.Core.Planning.Claims;
@@ -40,6 +41,7 @@ internal sealed class LargeClaims(CellStore store, Deadlines retries)
     {
         if (claim.LargeBytes == 0) return;
         _bytes -= claim.LargeBytes;
+        if (Assertions.Enabled) Assertions.Check(_bytes >= 0, "the size of a large claim is released only once");
         for (var woken = 0; woken < WokenByEnd && _line.TryDequeue(out var next); woken++)
         {
             _inLine.Remove(next);

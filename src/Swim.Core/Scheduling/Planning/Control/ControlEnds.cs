@@ -86,6 +86,8 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
 
     private void Replace(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)
     {
+        if (Assertions.Enabled)
+            Assertions.Check(status.State.IsTerminal(), "only a finished control task is corrected in a new generation");
         DisplacedEnds.Keep(writes, cells.Id, task.Index, status);
         var next = new AttemptId(cells.Id, task.Index, status.Generation + 1, status.Attempt, token);
         writes.WriteInputs(next, NodeId.None, StaleInputs.OfStatus(cells, task)?.Inputs ?? []);

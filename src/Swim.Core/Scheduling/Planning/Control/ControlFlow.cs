@@ -137,6 +137,12 @@ internal sealed class ControlFlow
     /// <summary>Starts a control task: a child workflow, a wait, or a task that fails with a given code and message.</summary>
     public void Begin(WorkflowCells cells, TaskDefinition task, int generation)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                cells.Run!.IsReady(task) && !cells.IsPaused,
+                "a control task starts only when it is ready and its workflow is not paused");
+        }
         _store.Budget.Spend(CallBudget.OfEvaluation);
         var scope = new ValueScope(cells, task.Index) { Generation = generation };
         if (task.Tool == ControlTools.Run) _starts.Begin(scope, task, generation);

@@ -312,6 +312,12 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private void OnGranted(Permit permit, Passage passage)
     {
         permit.IsGranted = true;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                passage.Permits.TrueForAll(static requested => requested.IsGranted),
+                "a task acquires its permits one at a time");
+        }
         _asking.Leave(passage);
         // A task that waits for another limit must not count as waiting for a slot. It would block tasks that may be ahead of it in that
         // limit's queue.

@@ -162,6 +162,12 @@ internal sealed class LimitOwner(ReplicaCall call)
 
     private void Settle(OwnedLimit limit)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                limit.Holders.Count + limit.Impatient.Count <= limit.Leases.Count,
+                "every holder and every waiting request has its own lease");
+        }
         if (call.Now.Ticks >= limit.GrantsFrom) Decide(limit);
         else if (limit.GrantsFrom is not null && _waiting.FirstOf(limit) is not null) _quiet.Add(limit);
         if (limit.Leases.Count == 0 && _limits.GetValueOrDefault(limit.Key) == limit) _limits.Remove(limit.Key);
@@ -171,8 +177,12 @@ internal sealed class LimitOwner(ReplicaCall call)
     {
         while (_waiting.FirstOf(limit) is { } next && limit.Holders.Count < MaxFor(next))
         {
+            if (Assertions.Enabled)
+                Assertions.Check(limit.Key.OwnerIn(call.Placement) == call.Self, "only the owner of a limit grants its permits");
             _waiting.Serve(next);
             Grant(next);
+            if (Assertions.Enabled)
+                Assertions.Check(limit.Holders.Count <= next.Ask.Max, "the permits that are granted never exceed the limit");
         }
 
         if (limit.Impatient.Count == 0) return;

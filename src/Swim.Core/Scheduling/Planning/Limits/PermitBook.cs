@@ -40,6 +40,8 @@ internal sealed class PermitBook(ReplicaCall call)
     /// <summary>Tells the owner that the permit's attempt has started.</summary>
     public void Hold(Permit permit)
     {
+        if (Assertions.Enabled)
+            Assertions.Check(permit.Passage.HasStarted, "a permit is reported as held only after its attempt is claimed");
         _unsent.Add(permit.Ask = permit.Ask with { Step = PermitStep.Hold, Left = permit.Limit.Period });
         if (!permit.Limit.IsRate) return;
         _open.Remove(permit.Ask.Id.Ticket);

@@ -1,4 +1,5 @@
 using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Limits;
 
@@ -49,6 +50,7 @@ internal sealed class Turnstile<TItem, TLine>(TimeSpan aging)
         for (; _changed.TryPeek(out var room); _changed.Dequeue())
         {
             if (room.Inside.Count >= room.Max || _waiting.FirstOf(room) is not { } next) continue;
+            if (Assertions.Enabled) Assertions.Check(!_inside.ContainsKey(next), "an item is never both waiting and admitted");
             _waiting.Serve(next);
             Seat(next, room);
             return next;

@@ -82,6 +82,8 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
         if (!_claims.TryGetValue((workflow, task), out var claim) || claim.Phase != MajorityPhase.Won) return null;
         if (claim.Generation == generation && claim.Number == number && IsUsable(claim.Slot))
         {
+            if (Assertions.Enabled)
+                Assertions.Check(claim.Ballot!.IsWon, "a majority task is claimed only after most voters have granted its lease");
             _claims.Remove((workflow, task));
             return claim;
         }

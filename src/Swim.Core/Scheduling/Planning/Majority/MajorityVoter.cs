@@ -103,6 +103,12 @@ internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMoni
     {
         if (Refuse(asked) is { } refusal) return refusal;
         var attempt = asked.Attempt;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !_leases.TryGetValue((attempt.Workflow, attempt.Task, attempt.Generation), out var held) || held.Token == attempt.Token || held.UntilTicks <= call.Now.Ticks || asked.Ended.Contains(held.Token),
+                "a voter grants one live lease for each task and generation");
+        }
         _leases[(attempt.Workflow, attempt.Task, attempt.Generation)] = (attempt.Token, call.Now.After(call.Settings.Lease));
         return new LeaseVote(attempt, VoteVerdict.Granted, 0, 0);
     }

@@ -33,6 +33,8 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
     {
         var method = root.Method!;
         var inputs = new DecisionInputs(root, method.Journal, call.Now.WallMs);
+        if (Assertions.Enabled)
+            Assertions.Check(method.Journal.End is null, "a method that has finished is not asked for another decision");
         var after = method.Journal.Decisions is [.., var last] ? last.Id : 0;
         var told = inputs.Take(dispatch.Attempt, dispatch.Arguments);
         var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), after, inputs.TimeMs, told) { Needs = method.Journal.Needs };
@@ -74,6 +76,12 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
     /// </summary>
     public void CancelWithoutCode(Leadership lead)
     {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                lead.Root.IsForced || (lead.Root.Phase != WorkflowPhase.Active && lead.Root.Method!.Journal.Decisions.Count == 0),
+                "only a forced cancellation skips the cleanup code of a method that has started");
+        }
         var decision = new Decision(IdOf(writes.Tick().Value), call.Now.WallMs, [], [new DecisionCommand(CommandKind.Cancelled)]);
         proposer.Append(lead, decision.Id, Blob.Of(new StoredDecision(decision, []).Encode()));
     }

@@ -58,6 +58,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         var isNew = known is null && cells.Lineage is null;
         var (more, workflows) = (count - before.Tasks, hasEnded || cells.Lineage is not null ? 0 : 1);
         Count += more;
+        if (Assertions.Enabled) Assertions.Check(Count >= 0, "the backlog never becomes negative");
         _rate.Started += Math.Max(0, -more);
         Shares.Add(cells.Submission!.Namespace, workflows - before.Workflows, more, isNew ? cells.Id : null);
         var counted = new Counted(cells.Id, cells.Submission.Namespace, workflows, count, run.Definition.Tasks.Count);

@@ -50,6 +50,7 @@ internal sealed class Deadlines(ReplicaCall call)
         var deadline = new ByTime(call.Now.After(after) + SkippedTicks(), task);
         _byTask.Put(new ByTask(deadline.Ticks, task));
         (isCritical || (after <= TimeSpan.Zero && !IsCrowded) ? _urgent : _usual).Put(deadline);
+        if (Assertions.Enabled) Assertions.Check(_byTask.Count == _usual.Count + _urgent.Count, "each task has exactly one deadline");
     }
 
     public void Remove(TaskRef task)

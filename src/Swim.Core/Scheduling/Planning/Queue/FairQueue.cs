@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
@@ -55,6 +56,12 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
         if (Count == 0 && _entries.Capacity > KeptCapacityMax) _entries.TrimExcess();
         entry.Lane.Entries.Remove(entry);
         if (--entry.Line.Count == 0) _lines.Remove(entry.Line.Key);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                (Count == 0) == (_lines.Count == 0) && entry.Line.Count >= entry.Lane.Entries.Count,
+                "the lines count exactly the items that wait");
+        }
         Place(entry.Lane);
     }
 

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
@@ -28,6 +29,7 @@ internal sealed class Turns
 
     public void Leave(Share share)
     {
+        if (Assertions.Enabled) Assertions.Check(share.Users > 0, "a fairness key is not left more often than it was joined");
         if (--share.Users == 0) share.Round.Shares.Remove(share.Key);
         if (share.Round.Shares.Count == 0) _rounds.Remove(share.Round.Name);
     }

@@ -65,6 +65,7 @@ internal sealed class OpenUndos(ReplicaCall call, CellStore store, MemoryRoom me
     {
         _bytes += bytes;
         var sum = _ofRoots.GetValueOrDefault(root) + bytes;
+        if (Assertions.Enabled) Assertions.Check(_bytes >= 0 && sum >= 0, "the memory of an undo is released only once");
         if (sum == 0) _ofRoots.Remove(root);
         else _ofRoots[root] = sum;
     }

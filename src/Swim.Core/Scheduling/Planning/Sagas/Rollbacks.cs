@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
@@ -187,6 +188,9 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
 
     private bool TryStart(WorkflowCells root, EffectBook book, Effect effect)
     {
+        if (Assertions.Enabled) Assertions.Check(effect.Standing == EffectStanding.Owed, "only a pending compensation is started");
+        if (Assertions.Enabled)
+            Assertions.Check(book.IsDue(book.Find(effect.Id.Saga)!), "a compensation starts only while its saga must roll back");
         if (_undos.TryStart(root, effect)) return true;
         if (book.Changes.WaitsSinceMs == 0 || call.Now.WallMs - book.Changes.WaitsSinceMs < FlowCodes.LostAfterMs) return false;
         _undos.GiveUp(root, effect);

@@ -91,6 +91,8 @@ internal sealed class PackSums
         Cells -= other.Cells;
         Workflows -= other.Workflows;
         Tombstones -= other.Tombstones;
+        if (Assertions.Enabled)
+            Assertions.Check(Cells >= 0 && Workflows >= 0 && Tombstones >= 0, "an archive entry is subtracted from the totals only once");
         foreach (var writer in other._writers) Count(writer with { Packs = -writer.Packs });
     }
 

@@ -1,3 +1,5 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Cells;
 
 /// <summary>
@@ -20,6 +22,7 @@ internal sealed class OwnWrites
     /// <summary>Adds the next write.</summary>
     public void Add(Cell cell)
     {
+        if (Assertions.Enabled) Assertions.Check(cell.Dot.Seq > _to, "local writes to a bucket get increasing sequence numbers");
         if (_from == 0) _from = cell.Dot.Seq;
         _to = cell.Dot.Seq;
         _bytes += DeltaFrame.BytesOf(cell);

@@ -140,6 +140,12 @@ public sealed class DotContext
         if (from <= seen + 1) _vector[writerId] = to;
         else isInflated = to - from < (ulong)(CloudMax - _cloud.Count) && AddBeyondGap(writerId, from, to);
         if (_cloud.Count > 0) Compact(writerId);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                !_cloud.Contains(new Dot(writerId, SeenUpTo(writerId) + 1)),
+                "a write moves from the cloud to the vector when its gap closes");
+        }
         return isInflated;
     }
 

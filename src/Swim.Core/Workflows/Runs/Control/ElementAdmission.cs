@@ -59,6 +59,12 @@ internal sealed class ElementAdmission
         _resumedAt?[task] = resumedAt;
         if (_counts[element].Ended < _width) _held.Add(KeyOf(element));
         var next = AdmitNext();
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _admitted.Count <= _most && (_held.Count == 0 || _admitted.Count == _most),
+                "a loop stays within its concurrency limit, and elements wait only at that limit");
+        }
         return wasAdmitted && next == element ? null : next;
     }
 

@@ -62,6 +62,12 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         var section = definition.Tasks[task].Flow.Section;
         var hadEnded = HasEnded(section);
         _sections[(int)section].Move(before, after);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                Main.Ended <= _mainCount && _sections[(int)section].Ended >= _sections[(int)section].Succeeded + _sections[(int)section].Failed,
+                "each task is counted with one outcome");
+        }
         if (hadEnded || HasEnded(section)) ReviewHandlers();
     }
 

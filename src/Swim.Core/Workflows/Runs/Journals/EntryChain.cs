@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Journals;
 
@@ -103,6 +104,12 @@ internal sealed class EntryChain
         var shared = last.Number - added.Count;
         if (shared < _firm.Count || added.Exists(entry => _lost.ContainsKey(entry.Key))) SwitchBranch(shared);
         _firm.AddRange(added);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _firm.Count == last.Number && _firm[^1] == last,
+                "the committed branch has no gap and ends at the highest commit marker");
+        }
         foreach (var key in _unplacedMarks.ToList())
         {
             if (Find(MarkAt(key).EntryKey) is not { } marked) continue;

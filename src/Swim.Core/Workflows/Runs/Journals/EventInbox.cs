@@ -133,6 +133,12 @@ internal sealed class EventInbox(WorkflowCells root)
     {
         if (_met.Remove(name, out var stamp)) _metInOrder.Remove((stamp, name));
         if (_late.Remove(name, out var late)) _lateInOrder.Remove((late.DeadlineMs, late.Stamp, name));
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _met.Count == _metInOrder.Count && _late.Count == _lateInOrder.Count,
+                "the ordered indexes of signals match their dictionaries");
+        }
         if (!_waits.TryGetValue(name, out var wait) || !_byName.TryGetValue(name, out var events)) return;
         var isLate = wait.DeadlineMs != 0 && EventValue.TimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs - AheadMs;
         if (isLate && !wait.IsPoll)
@@ -142,6 +148,8 @@ internal sealed class EventInbox(WorkflowCells root)
             return;
         }
 
+        if (Assertions.Enabled)
+            Assertions.Check(!_received.ContainsKey((name, events.Min.Id)), "a signal that was received is never offered again");
         _met[name] = events.Min.Stamp;
         _metInOrder.Add((events.Min.Stamp, name));
     }

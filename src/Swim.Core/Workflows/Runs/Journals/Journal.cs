@@ -148,6 +148,12 @@ internal sealed class Journal
         if (Tail is not null && (keptUpTo < Tail.Number || !chain.IsFirm(Tail))) return new Journal(_root, _task).Refresh(chain);
         foreach (var (entry, isVoid) in entries)
         {
+            if (Assertions.Enabled)
+            {
+                Assertions.Check(
+                    chain.IsFirm(entry) && entry.Number == (Tail?.Number ?? 0) + 1,
+                    "only committed entries are applied, in order and without gaps");
+            }
             Tail = entry;
             if (entry.IsDecision) Rounds++;
             if (entry.IsDecision && !isVoid && End is null) Apply(entry);
@@ -216,6 +222,8 @@ internal sealed class Journal
         if (!command.EndsRun) return;
         End = command;
         while (_open.Count > 0) Stop(_open.Min);
+        if (Assertions.Enabled)
+            Assertions.Check(_timers.Count == 0 && !Inbox.HasDeliverable, "a finished method has no timer left and receives no signal");
     }
 
     // A call's idempotency key is derived from its name, its arguments and the number of equal calls before it, and not from the step's
@@ -251,6 +259,7 @@ internal sealed class Journal
 
     private void Close(Step step, StepState state)
     {
+        if (Assertions.Enabled) Assertions.Check(step.State == StepState.Open && _open.Contains(step.Number), "a step is closed only once");
         step.State = state;
         step.ClosedIn = Tail!.Number;
         _open.Remove(step.Number);

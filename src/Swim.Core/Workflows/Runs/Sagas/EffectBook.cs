@@ -109,6 +109,12 @@ internal sealed class EffectBook
         else if (key.Kind == CellKind.SagaVerdict) saga.Verdict = CellPayloads.Read(_root.Find(key.Kind, key.Subkey)!, SagaVerdicts.Read);
         else saga.Begun = (StopCause)Math.Max((byte)saga.Begun, Math.Clamp(key.Subkey.B, 1, byte.MaxValue));
         Count(saga, 1);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _ofBegun.Owed >= 0 && _ofDue.Owed >= 0 && _ofBegun.Owed + _ofDue.Owed <= _ofAll.Owed,
+                "a pending compensation is counted in at most one total");
+        }
         Changes.Sagas.Add(id);
     }
 

@@ -55,6 +55,12 @@ internal sealed class Saga(ulong id)
     public void Put(Effect effect)
     {
         var key = effect.Id.Key;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _owed.Count == _counts.Owed && _unstarted.Count <= _owed.Count,
+                "the index of pending compensations matches their count");
+        }
         if (_effects.Remove(key, out var old))
         {
             _holding.Remove((old.FirstClaim, key));
@@ -65,6 +71,12 @@ internal sealed class Saga(ulong id)
 
         _effects[key] = effect;
         _counts += Debts.Of(effect.Standing);
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                _counts.Undone + _counts.Owed + _counts.Failed + _counts.Unknown == _effects.Count,
+                "each effect of a saga is counted in one status");
+        }
         Children.UnionWith(effect.Attempts.Select(static attempt => attempt.SagaChild).Where(static child => child != default));
         if (effect.HoldsBack) _holding.Add((effect.FirstClaim, key));
         if (effect.Standing != EffectStanding.Owed) return;
